@@ -97,7 +97,8 @@ func TestScreensOfOperationsOnHostsLookAsTheyDid(t *testing.T) {
 func TestAStoppedNodeIsStartedFromItsMenuAfterItsHostWasRead(t *testing.T) {
 	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a").Has("Actions on db2").Press("starts the service").Has("Shows the plan; confirm by typing db2").Press("Enter")
-		s.Has("Start the server of db2", "1 command", "systemctl start mariadb", "Type db2 and Enter").Press("db2", "Enter").Has("Running")
+		s.Has("Start the server of db2", "1 command", "Type db2 and Enter").Press("Tab").Has("systemctl start mariadb")
+		s.Press("db2", "Enter").Has("── Running  ")
 		if got := r.ran(); len(got) != 1 || got[0] != "db2: ssh 10.0.0.12 systemctl start mariadb" && got[0] != "db2: systemctl start mariadb" {
 			t.Errorf("ran %q", got)
 		}
@@ -121,7 +122,7 @@ func TestAPlanOnAHostIsShownOnceTheHostWasRead(t *testing.T) {
 			t.Fatalf("asked %d times", r.asked)
 		}
 		tell <- struct{}{}
-		s.settle().Has("── Confirm", "systemctl start mariadb", "Type db2 and Enter")
+		s.settle().Has("── Confirm", "1 command", "Type db2 and Enter")
 		if len(r.ran()) > 0 || r.asked != 1 {
 			t.Errorf("ran %v, asked %d times", r.ran(), r.asked)
 		}
@@ -140,7 +141,7 @@ func TestHostsThatCannotBeReadSayWhy(t *testing.T) {
 	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		r.hosts = actions.Hosts{}
 		s.Press("a", "starts the service").Has("no host access", "host_command in config.toml").Press("Enter")
-		s.Has("── Refused", "FAILED", "host_command")
+		s.Has("── Refused", "host_command")
 		if r.asked > 0 {
 			t.Error("a host was read without a way to it")
 		}

@@ -231,8 +231,8 @@ func TestScreensOfAChangedSettingLookAsTheyDid(t *testing.T) {
 
 func TestTheLastQuestionRepeatsWhatWasOverridden(t *testing.T) {
 	watch(t, drifted(3), console.Options{FakeRunner: &fakeRunner{}}, 80, 24, func(s *screen) {
-		s.onSetting("fc_l").Press("f", "c", "Down", "Enter", "6", "4").Tick(1).Press("Enter").Lacks("Overridden")
-		s.Tick(1).Press("only db2").Tick(1).Press("Enter").Has("Overridden", "to run this")
+		s.onSetting("fc_l").Press("f", "c", "Down", "Enter", "6", "4").Tick(1).Press("Enter").Lacks("to run this")
+		s.Tick(1).Press("only db2").Tick(1).Press("Enter").Has("│ ▲ ", "declared ", "to run this")
 	})
 }
 
@@ -251,7 +251,7 @@ func TestAnInvalidValueIsRejectedAtThePrompt(t *testing.T) {
 	r := &fakeRunner{}
 	watch(t, drifted(3), console.Options{FakeRunner: r}, 120, 30, func(s *screen) {
 		s.onSetting("max_c").Press("C", "m", "a", "n", "y", "Enter").Has(`max_connections is a number, now 2000; "many" is not`)
-		s.Press("Esc").Tick(1).Press("C", "9", "9", "Enter").Has("Set max_connections to 99 on db1, db2 and db3", "SET GLOBAL max_connections = 99", "Type shop-prod and Enter")
+		s.Press("Esc").Tick(1).Press("C", "9", "9", "Enter", "Tab").Has("Set max_connections to 99", "SET GLOBAL max_connections = 99", "Type shop-prod and Enter")
 		s.Press("Esc", "Esc")
 		if len(r.plans) != 0 {
 			t.Error("something was run")

@@ -206,19 +206,19 @@ func TestDialogsLookAsTheyDid(t *testing.T) {
 }
 
 func TestOnlyYRunsAPlanAndEverythingElseLeavesTheClusterAsItIs(t *testing.T) {
-	for _, key := range []string{"Enter", "n", "Y", "space", "x", "Esc", "q"} {
+	for _, key := range []string{"n", "Y", "space", "x", "Esc", "q"} {
 		if key == "space" {
 			key = " "
 		}
 		withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
-			s.Press("!").Has("Run this?", "KILL QUERY ID 7").Press(key).Lacks("Run this?").Notice().Has("nothing was done")
+			s.Press("!").Has("Run this?").Press(key).Lacks("Run this?").Notice().Has("nothing was done")
 			if len(r.plans) > 0 {
 				t.Errorf("%q ran the plan", key)
 			}
 		})
 	}
 	withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
-		s.Press("!", "Down", "PgDn", "End", "Home", "Tab").Has("Run this?").Press("y").Has("Running", "KILL QUERY ID 7")
+		s.Press("!", "Down", "PgDn", "End", "Home", "Tab", "Enter").Has("Run this?", "KILL QUERY ID 7").Press("y").Has("── Running  ", "KILL QUERY ID 7")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL QUERY ID 7"}) {
 			t.Errorf("ran %q", got)
 		}
@@ -227,13 +227,13 @@ func TestOnlyYRunsAPlanAndEverythingElseLeavesTheClusterAsItIs(t *testing.T) {
 
 func TestAWordHasToBeTypedExactly(t *testing.T) {
 	withPlan(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
-		s.Press("!").Has("Type 31 threads and Enter").Press("y", "Enter").Has(`"y" is not "31 threads": nothing was run`)
+		s.Press("!").Has("Type 31 threads and Enter").Press("y", "Enter").Has(`"y" is not "31 threads", so nothing was run`)
 		s.Press("3", "0", " ", "threads").Lacks("is not").Has("30 threads").Press("Enter").Has(`"30 threads" is not "31 threads"`)
 		s.Tick(1).Press("31 Threads", "Enter").Has(`"31 Threads" is not "31 threads"`)
 		if len(r.plans) > 0 {
 			t.Fatal("a wrong word ran the plan")
 		}
-		s.Tick(1).Press("31 threadsx", "Backspace", "Enter").Has("Running")
+		s.Tick(1).Press("31 threadsx", "Backspace", "Enter").Has("── Running  ")
 		if len(r.ran()) != 31 {
 			t.Errorf("ran %d statements", len(r.ran()))
 		}
@@ -249,7 +249,7 @@ func TestAWordHasToBeTypedExactly(t *testing.T) {
 func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 	for _, key := range []string{"y", "Enter"} {
 		withPlan(t, console.Options{}, 80, 24, refusedPlan, func(s *screen, r *fakeRunner) {
-			s.Press("!").Has("REFUSED: db1 does not answer", "? UNKNOWN", "✗ FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
+			s.Press("!").Has("REFUSED: db1 does not answer", "FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
 			s.Press(key).Notice().Has("not run: db1 does not answer")
 			if len(r.plans) > 0 {
 				t.Errorf("%s ran a refused plan", key)
@@ -260,8 +260,9 @@ func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 
 func TestLongListsAreCountedAndShownInFullOnDemand(t *testing.T) {
 	withPlan(t, console.Options{}, 160, 50, manyPlan, func(s *screen, _ *fakeRunner) {
-		s.Press("!").Has("31 statements", "and 23 more: Tab lists them", "Left out: 12", "and 4 more: Tab lists them").Lacks("KILL CONNECTION 1030")
-		s.Press("Tab").Lacks("more: Tab lists").Press("End").Has("KILL CONNECTION 1030", "thread 12 on db1")
+		s.Press("!").Has("31 statements", "left out 12 threads").Lacks("KILL CONNECTION 1030")
+		s.Press("Tab").Has("KILL CONNECTION 1000").Press("PgDn").Has("KILL CONNECTION 1030")
+		s.Press("End").Has("thread 12 on db1")
 	})
 }
 
@@ -277,7 +278,7 @@ func TestThePlanFollowsTheClusterWhileTheDialogIsOpen(t *testing.T) {
 		return p
 	}
 	withPlan(t, console.Options{}, 120, 40, shrinking, func(s *screen, r *fakeRunner) {
-		s.Press("!", "31 th").Tick(2).Has("1 statement, 31 when this opened", "Type 31 threads and Enter")
+		s.Press("!", "31 th").Tick(2).Has("1 statement (31 when this opened)", "Type 31 threads and Enter")
 		s.Press("y").Has("Type 31 threads").Tick(2).Has("REFUSED: the node left the cluster")
 		if len(r.plans) > 0 {
 			t.Error("letters that were being typed became a yes")
@@ -292,7 +293,7 @@ func TestAFrozenFrameActsOnTheNewestSnapshotAndSaysSo(t *testing.T) {
 		return p
 	}
 	withPlan(t, console.Options{}, 80, 24, ticks, func(s *screen, r *fakeRunner) {
-		s.Press("z").Tick(3).Press("!").Has("Kill at tick 5", "the display is paused; this uses the newest snapshot").Tick(1).Has("Kill at tick 6").Press("y")
+		s.Press("z").Tick(3).Press("!").Has("Kill at tick 5", "display is paused").Tick(1).Has("Kill at tick 6").Press("y")
 		if len(r.plans) != 1 || r.plans[0].Title != "Kill at tick 6" {
 			t.Errorf("ran %v", r.plans)
 		}
@@ -312,7 +313,7 @@ func TestNothingIsRunWithoutNewsFromTheCluster(t *testing.T) {
 
 func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
 	withPlan(t, console.Options{}, 120, 30, manyPlan, func(s *screen, r *fakeRunner) {
-		s.Press("!", "31 threads", "Enter").Has("Running", "31 waiting")
+		s.Press("!", "31 threads", "Enter").Has("── Running  ", "31 waiting")
 		news := r.jobs[0].news
 		news <- actions.Progress{Step: 0, Stage: actions.Running}
 		news <- actions.Progress{Step: 1, Stage: actions.Verifying, Text: "the server said OK"}
@@ -326,7 +327,7 @@ func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
 		news <- actions.Progress{Step: -1, Stage: actions.Wrong, Text: "29 of 31 threads are gone"}
 		close(news)
 		s.settle().Tick(2).Has("Finished", "1 FAILED, 1 not yet, 29 done", "needs GRANT CONNECTION ADMIN ON *.*", "29 of 31 threads are gone")
-		s.Row(-1).Has("Any key").Golden("run-over-120x30", true)
+		s.Row(-1).Has("Esc back").Golden("run-over-120x30", true)
 		s.Press("y").Has("Running for 1s").Notice().Lacks("finished")
 		s.Press("J").Has("Finished", "29 of 31 threads are gone").Press("Esc").Has("Running for 1s")
 	})
@@ -336,20 +337,20 @@ func TestARunGoesOnInTheBackgroundWithALineInTheFooter(t *testing.T) {
 	withPlan(t, console.Options{}, 160, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("J").Notice().Has("nothing has been run yet")
 		s.Press("!", "y", "Esc").Has("Running for 1s").
-			Notice().Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
+			Notice().Has("running: Kill the query of thread 1000 on db1 (1 waiting)", "J shows it")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Verifying}
 		s.settle().Notice().Has("1 verifying")
-		s.Press("J").Has("Running").Press("Esc", "2").Notice().Has("running:")
+		s.Press("J").Has("── Running  ").Press("Esc", "2").Notice().Has("running:")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "gone after 0.4 s"}
 		close(r.jobs[0].news)
-		s.settle().Notice().Has("finished: Kill the query of thread 1000 on db1: done, gone after 0.4 s")
+		s.settle().Notice().Has("finished: Kill the query of thread 1000 on db1 (1 done)", "gone after 0.4 s")
 		s.Press("1").Notice().Lacks("finished")
 	})
 }
 
 func TestARunCanBeCancelledOnce(t *testing.T) {
 	withPlan(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
-		s.Press("!", "31 threads", "Enter", "c").Has("Cancelled: steps not yet started are skipped").Row(-1).Lacks("cancel")
+		s.Press("!", "31 threads", "Enter", "c").Has("remaining steps are cancelled").Row(-1).Lacks("cancel")
 		if !r.jobs[0].cancelled {
 			t.Error("nobody told the run")
 		}
@@ -368,8 +369,8 @@ func TestPassedChecksAreFoldedUntilTabEvenWhileANameIsTyped(t *testing.T) {
 	}
 	for _, size := range sizes {
 		withPlan(t, console.Options{}, size[0], size[1], plan, func(s *screen, r *fakeRunner) {
-			s.Press("!").Has("db3 is stopped", "KILL QUERY ID 7", "2 checks").Lacks("still runs")
-			s.Press("d", "Tab").Has("still runs").Press("b", "Tab").Lacks("still runs").Press("1", "Enter")
+			s.Press("!").Has("3 checks").Lacks("still runs", "KILL QUERY ID 7")
+			s.Press("d", "Tab").Has("still runs", "KILL QUERY ID 7").Press("b", "Tab").Lacks("still runs").Press("1", "Enter")
 			if len(r.plans) != 1 || len(r.plans[0].Checks) != 3 {
 				t.Errorf("ran %+v", r.plans)
 			}

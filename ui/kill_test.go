@@ -43,7 +43,7 @@ func TestAKeyThatWasTypedAheadConfirmsNothing(t *testing.T) {
 			t.Errorf("ran %q", got)
 		}
 		time.Sleep(console.ConfirmDelay)
-		s.Press("y").Has("Running")
+		s.Press("y").Has("── Running  ")
 	})
 }
 
@@ -62,7 +62,7 @@ func TestTheChosenQueryIsKilledAfterAYes(t *testing.T) {
 	onKill(t, steady(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		toQueries(s).Press("x").Has("Confirm", "Kill the query of thread 1000 on db1", "SELECT customer_id, SUM(total)")
 		s.Has("Run this?").Golden("kill-query-80x24", true).Press("Tab").Has("KILL QUERY ID 7")
-		s.Press("y").Has("Running")
+		s.Press("y").Has("── Running  ")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL QUERY ID 7"}) {
 			t.Errorf("ran %q", got)
 		}
@@ -118,7 +118,7 @@ func TestProductionWantsTheNameTyped(t *testing.T) {
 		if len(r.plans) > 0 {
 			t.Fatalf("y ran %v in production", r.ran())
 		}
-		s.Tick(1).Press("db1", "Enter").Has("Running")
+		s.Tick(1).Press("db1", "Enter").Has("── Running  ")
 		if len(r.plans) != 1 {
 			t.Errorf("ran %v", r.ran())
 		}
@@ -175,7 +175,7 @@ func TestAnotherStatementOfTheSameThreadIsNotWhatWasChosen(t *testing.T) {
 		p.QueryID, p.Time, p.Query = model.N(99), time.Second, "UPDATE accounts SET balance = 0"
 	})
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("x", "Tab").Tick(2).Has("REFUSED", "its statement has ended").Lacks("KILL QUERY ID 99")
+		toQueries(s).Press("x", "Tab").Tick(2).Has("REFUSED", "running another one").Lacks("KILL QUERY ID 99")
 		s.Press("Esc", "Esc").Tick(1).Press("End", "X", "Tab").Has("KILL CONNECTION 1000").Press("y")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL CONNECTION 1000"}) {
 			t.Errorf("ran %q", got)
@@ -212,7 +212,7 @@ func TestOnAFrozenFrameWhatIsChosenIsWhatIsShown(t *testing.T) {
 		p.QueryID, p.Time, p.Query = model.N(99), time.Second, "UPDATE accounts SET balance = 0"
 	})
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("z").Tick(3).Press("x", "Tab").Has("REFUSED", "its statement has ended")
+		toQueries(s).Press("z").Tick(3).Press("x", "Tab").Has("REFUSED", "running another one")
 		s.Lacks("ID 99").Press("y")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
@@ -230,7 +230,7 @@ func TestAPrivateScreenHasNoLiteralInTheDialogOfAKill(t *testing.T) {
 func TestAThreadCanBeKilledFromItsDetailWhichStaysOpenBehindTheDialog(t *testing.T) {
 	onKill(t, steady(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
 		toQueries(s).Press("Enter").Has("Thread 1000 on db1").Press("X").Has("Kill the connection of thread 1000 on db1").Press("n").Has("Thread 1000 on db1").Lacks("Run this?")
-		s.Press("x", "y").Has("Running")
+		s.Press("x", "y").Has("── Running  ")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL QUERY ID 7"}) {
 			t.Errorf("ran %q", got)
 		}

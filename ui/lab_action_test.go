@@ -37,8 +37,8 @@ func TestActionsOnRealNodesAreDoneFromTheKeyboard(t *testing.T) {
 
 func desyncsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("2", "Home", "Right", "a").shows("Actions on db2")
-	s.Press("Enter").shows("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
-	s.Press("db3", "Enter").shows(`"db3" is not "db2": nothing was run`)
+	s.Press("Enter", "Tab").shows("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
+	s.Press("db3", "Enter").shows(`"db3" is not "db2", so nothing was run`)
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
 	s.Press("db2", "Enter").shows("Finished", "1 done", "no longer takes part in flow control")
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "ON")

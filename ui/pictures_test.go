@@ -188,7 +188,7 @@ func TestPicturesShowEveryPane(t *testing.T) {
 		{"pane-7-configuration", "drift", 40 * time.Second, []string{"7", "Home"}, "pc.ignore_sb"},
 		{"pane-8-events", "partition", 50 * time.Second, []string{"8"}, "PARTITION"},
 		{"pane-9-health", "drift", 40 * time.Second, []string{"9"}, "Selected"},
-		{"recovery", "full-crash", 50 * time.Second, []string{"R", "", "", "y"}, "show the plan"},
+		{"recovery", "full-crash", 50 * time.Second, []string{"R", "", "", "y"}, "── Confirm"},
 	} {
 		shoot(t, p.name, p.scenario, 130, 34, func(s *filmed) {
 			time.Sleep(p.after)

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
 	"github.com/galeratop/galeratop/ui/procedures"
 )
 
@@ -35,17 +36,13 @@ func (m *quitMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 func (m *quitMode) Body(s *console.Console, width, height int) []string {
-	p := s.PlanPage(width, false).Rule("Quit", "", "", s.St.Dim)
+	q := box.Question{Word: "Quit", Title: "The action has ended meanwhile.", Prompt: box.YesOrNo("Quit now?", "quits")}
 	for _, r := range s.Unfinished() {
-		p.Say(s.St.Title, "Still running: "+r.Summary())
+		q.Title, q.Effects = "An action is still running.", append(q.Effects, s.RedactPlan(r.Summary()))
+		q.Risk = "If you quit, the step in progress is finished and no other is started. Repeated kills end, and " +
+			"our query rules are removed. Nothing else is undone, and galeratop prints what is left to do."
 	}
-	text := "If you quit, the step in progress is finished and no other is started. Repeated kills end, and " +
-		"our query rules are removed. Nothing else is undone: galeratop prints what is left to do."
-	if len(s.Unfinished()) == 0 {
-		text = "The action has ended meanwhile."
-	}
-	ask := func(p *console.Page) { p.Banner(s.St.Alert, "Quit now?  y or Ctrl-C quits, any other key goes back") }
-	return p.Gap().Say(s.St.Text, text).Ask("", s.St.Title, height, ask).Lines()
+	return q.Over(s.Kit, s.ViewPane(width, height), width, height)
 }
 
 func (m *quitMode) Footer(s *console.Console, l *draw.Line) {

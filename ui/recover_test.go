@@ -299,8 +299,8 @@ func TestThePromptIsAlwaysInSight(t *testing.T) {
 		says string
 	}{
 		"read": {readMove(), "Enter: read now"}, "position": {positionMove(), "y runs it"}, "words": {wordsMove(), "Type db3 is dead and Enter:"},
-		"side": {sideMove(), "Type the name of a node of the side to keep"}, "act": {actMove(), "Enter: show the plan"}, "watch": {watchMove(), "Watching for "},
-		"done": {doneMove(), "Nothing left to do"}, "refused": {refusedMove(), "Enter looks again"}, "hand": {handMove(), "y: copy the command for db1"},
+		"side": {sideMove(), "Type the name of a node of the side to keep"}, "act": {actMove(), "── Confirm"}, "watch": {watchMove(), "Watching for "},
+		"done": {doneMove(), "Nothing left to do"}, "refused": {refusedMove(), "Enter looks again"}, "hand": {handMove(), "y copies the command for db1"},
 	} {
 		for _, size := range [][2]int{{160, 50}, {120, 30}, {80, 24}, {60, 16}} {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
@@ -326,7 +326,7 @@ func TestHostsAreReadByEnterAndPositionsRecoveredByYOnly(t *testing.T) {
 		g.wants(t)
 		s.Press("Enter").Has("reading hosts, for").Press("Enter", "y")
 		g.wants(t, "read read [db1 db2 db3]")
-		s.Tick(3).Has("Recover the positions of db1, db2 and db3", "y runs it").Press("Enter", "n", "Y", "x")
+		s.Tick(3).Has("Recover the positions of db1, db2 and db3", "y runs it").Press("Enter", "Y", "x")
 		g.wants(t, "read read [db1 db2 db3]")
 		g.then, g.prints = actMove(), []string{"InnoDB: log sequence number 51966", "WSREP: Recovered position: 4a9c:48210"}
 		s.Press("y").Has("recovering positions, for", "── Output", "db1: WSREP: Recovered position: 4a9c:48210")
@@ -339,19 +339,19 @@ func TestStepsAreCountedAndTheQuestionStandsBetweenThem(t *testing.T) {
 	for _, size := range sizes {
 		withRecovery(t, readMove(), console.Options{}, size[0], size[1], func(s *screen, g *fakeGuide) {
 			g.then = positionMove()
-			s.Has("Step 1 ").Press("Enter")
+			s.Lacks("tep 1").Press("Enter")
 			g.then = actMove()
-			s.Press("y").Has("Step 1 of 3").Golden(fmt.Sprintf("recover-steps-%dx%d", size[0], size[1]), false)
-			s.Press("Enter").Has("step 1 of 3").Press("shop-prod", "Enter").Has("Running", "step 1 of 3")
+			s.Press("y").Has("Confirm  step 1 ").Golden(fmt.Sprintf("recover-steps-%dx%d", size[0], size[1]), false)
+			s.Press("shop-prod", "Enter").Has("── Running  ", "step 1, ")
 		})
 	}
 }
 
 func TestAPlanThatTheScreenCannotShowIsNotRun(t *testing.T) {
 	m := actMove()
-	m.Plan.Title = strings.Repeat("Bootstrap the cluster from db2 ", 5)
+	m.Title = strings.Repeat("Bootstrap the cluster from db2 ", 5)
 	withRecovery(t, m, console.Options{}, 40, 10, func(s *screen, g *fakeGuide) {
-		s.Press("Enter").Has("REFUSED").Press("shop-prod")
+		s.Has("REFUSED").Press("shop-prod")
 		g.wants(t)
 	})
 }
@@ -360,7 +360,7 @@ func TestPositionsInProductionAreRecoveredByTheClustersNameOnly(t *testing.T) {
 	m := positionMove()
 	m.Question.Answers = []string{"shop-prod"}
 	withRecovery(t, m, console.Options{Production: true}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Has("Type shop-prod and Enter to run this:").Press("y", "Enter").Has(`"y" is not "shop-prod": nothing was run`)
+		s.Has("Type shop-prod and Enter to run this:").Press("y", "Enter").Has(`"y" is not "shop-prod", so nothing was run`)
 		s.Press("Enter").Press("shop", "Enter").Has(`"shop" is not "shop-prod"`)
 		g.wants(t, "again")
 		s.Press("shop-prod", "Enter").Has("Done: The cluster is complete")
@@ -387,15 +387,15 @@ func TestAnswersAreTypedAndWrongOnesAskedForAgain(t *testing.T) {
 
 func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("Enter").Has("Lost: nothing that any", "passed", "Type shop-prod and Enter").Press("y", "Enter").Has(`"y" is not "shop-prod"`)
-		s.Press("Esc").Has("Enter: show the plan").Press("Enter", "db2", "Enter").Has(`"db2" is not`)
+		s.Has("nothing that any", "Type shop-prod and Enter").Press("y", "Enter").Has(`"y" is not "shop-prod"`)
+		s.Press("Esc").Lacks("── Confirm").Press("R", "db2", "Enter").Has(`"db2" is not`)
 		g.wants(t)
-		s.Tick(1).Press("shop-prod", "Enter").Has("Running", "galera_new_cluster")
+		s.Tick(1).Press("shop-prod", "Enter").Has("── Running  ", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
-		s.Press("Esc").Has("A step is running. Enter shows it").Tick(2).Has("A step is running").Press("Enter").Has("Running")
+		s.Press("Esc").Has("A step is running. Enter shows it").Tick(2).Has("A step is running").Press("Enter").Has("── Running  ")
 		g.run.news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "Primary and Synced"}
 		close(g.run.news)
-		s.settle().Has("checking the cluster", "1  Bootstrap the cluster from db2: done, Primary and Synced")
+		s.settle().Has("is being checked", "1  Bootstrap the cluster from db2", "Primary and Synced")
 		s.Tick(1).Has("Done: The cluster is complete", "1  Bootstrap")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
 	})
@@ -405,14 +405,14 @@ func TestAStepThatWasConfirmedWithAnEarlierOneBeginsByItself(t *testing.T) {
 	agreed := actMove()
 	agreed.Agreed = true
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Has("Bootstrap the cluster from db2", "Confirmed with an earlier step, starts automatically. Esc stops it")
-		s.Tick(3).Has("Running", "galera_new_cluster")
+		s.Has("Bootstrap the cluster from db2", "It starts in a moment", "Esc stop it")
+		s.Tick(3).Has("── Running  ", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
 	})
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("Esc").Has("Enter: show the plan").Tick(5).Has("Enter: show the plan")
+		s.Press("Esc").Has("── Confirm").Tick(5).Has("── Confirm")
 		g.wants(t)
-		s.Press("Enter", "shop-prod", "Enter").Has("Running")
+		s.Press("Enter", "shop-prod", "Enter").Has("── Running  ")
 		g.wants(t, "start Bootstrap the cluster from db2")
 	})
 }
@@ -422,9 +422,9 @@ func TestNothingFollowsByItselfAfterEscInAStep(t *testing.T) {
 	agreed.Agreed = true
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then = agreed
-		s.Press("Enter", "shop-prod", "Enter").Has("Running").Press("Esc").Has("A step is running")
+		s.Press("Enter", "shop-prod", "Enter").Has("── Running  ").Press("Esc").Has("A step is running")
 		close(g.run.news)
-		s.settle().Tick(5).Has("Enter: show the plan")
+		s.settle().Tick(5).Has("── Confirm")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
 	})
 }
@@ -434,22 +434,22 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 		s.Press("Enter", "shop-pro")
 		g.set(positionMove())
 		s.Tick(1).Lacks("Type shop-prod").
-			Has("The next step has changed. It was: Bootstrap the cluster from db2", "Enter: continue with this step")
-		s.Press("d", "y", "y").Has("Enter: continue with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
+			Has("The next step has changed. It was: Bootstrap the cluster from db2", "Enter continues with this step")
+		s.Press("d", "y", "y").Has("Enter continues with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
 		g.wants(t)
 	})
 	// The same key copies a command here, and runs servers there.
 	withRecovery(t, handMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("y")
 		g.set(positionMove())
-		s.Tick(1).Press("y", "y").Has("The next step has changed", "Enter: continue with this step")
+		s.Tick(1).Press("y", "y").Has("The next step has changed", "Enter continues with this step")
 		g.wants(t)
 	})
 	// The step changes between confirmation and start.
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod")
 		g.set(wordsMove())
-		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter: continue with this step").Press("Enter").Has("Type db3 is dead")
+		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter continues with this step").Press("Enter").Has("Type db3 is dead")
 		g.wants(t)
 	})
 }
@@ -459,7 +459,7 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 		s.Press("db3 is de")
 		g.set(sideMove())
 		s.Tick(1).Has("The next step has changed. It was: Is db3 lost for good?")
-		s.Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("db3 is de").Press("Enter")
+		s.Press("a", "d", "Enter").Has("the side to keep (db1 or db2").Lacks("db3 is de").Press("Enter")
 		g.wants(t, "again")
 	})
 }
@@ -467,9 +467,9 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 func TestHostsAreReadAgainBehindAnOpenPlanWhenTheirReadingsAreTooOld(t *testing.T) {
 	withRecovery(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.then = actMove()
-		s.Press("Enter").Has("Enter: show the plan").Press("Enter", "shop-")
+		s.Press("Enter").Has("── Confirm").Press("Enter", "shop-")
 		g.set(readMove())
-		s.Tick(2).Has("Type shop-prod and Enter to run this:  shop-").Press("prod", "Enter").Has("Running")
+		s.Tick(2).Has("Type shop-prod and Enter to run this:  shop-").Press("prod", "Enter").Has("── Running  ")
 		g.wants(t, "read read [db1 db2 db3]", "read read [db1 db2 db3]", "start Bootstrap the cluster from db2")
 	})
 }
@@ -503,7 +503,7 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 		next.Title = "Waiting for db1, which receives its data from db2 by SST, 97 % done, for 9 min"
 		g.set(next)
 		s.Tick(1).Has("97 % done", "Watching for ")
-		s.Press("i").Has("Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
+		s.Press("i").Has("Stop the server of db1", "── Confirm").Tick(1).Has("Stop the server of db1")
 		s.Press("Esc").Has("Watching for ").Press("i", "Enter").Has("Type shop-prod")
 		g.set(doneMove())
 		s.Tick(1).Has("Done: The cluster is complete").Lacks("The next step has changed")
@@ -529,7 +529,7 @@ func TestCommandsForAPersonAreCopied(t *testing.T) {
 func TestAReadOnlyConsoleShowsTheStepAndDecidesNothing(t *testing.T) {
 	for _, m := range []*steps.Move{wordsMove(), sideMove(), positionMove()} {
 		withRecovery(t, m, console.Options{ReadOnly: true}, 80, 24, func(s *screen, g *fakeGuide) {
-			s.Has("Refused: read-only mode", m.Title).Press("y", "db1", "db3 is dead")
+			s.Has("In read-only mode", m.Title).Press("y", "db1", "db3 is dead")
 			g.wants(t)
 		})
 	}

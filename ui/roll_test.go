@@ -197,7 +197,7 @@ func TestAnUnfinishedRollingRestartIsOfferedAndNeverStartsByItself(t *testing.T)
 
 func TestNothingIsBegunFromAReadOnlyConsole(t *testing.T) {
 	withRolling(t, console.Options{ReadOnly: true}, planned(), 120, 40, func(s *screen, r *fakeRoller) {
-		s.Has("Refused: read-only mode").Press("shop-prod").Tick(2)
+		s.Has("In read-only mode").Press("shop-prod").Tick(2)
 		r.wants(t, "want upgrade false")
 	})
 }

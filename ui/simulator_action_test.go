@@ -37,7 +37,7 @@ func TestASimulatedNodeIsDesyncedAndTakenBackFromTheKeyboard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		s.Press("Down", "Down", "a").shows("Actions on db2", "Desync                    OFF").Press("Enter")
-		s.shows("SET GLOBAL wsrep_desync = ON", "Type db2 and Enter").Press("db1", "Enter").shows(`"db1" is not "db2": nothing was run`)
+		s.shows("Type db2 and Enter").Press("Tab").shows("SET GLOBAL wsrep_desync = ON").Press("db1", "Enter").shows(`"db1" is not "db2", so nothing was run`)
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
 		s.Press("db2", "Enter").shows("Finished", "1 done", "no longer takes part in flow control", "u undo")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
@@ -51,7 +51,7 @@ func TestASimulatedNodeIsDrainedAndOpenedAgainFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
-		s.Press(":", "drain db2", "Enter").shows("Drain db2", "wsrep_desync = ON", "Type db2 and Enter").Press("db2", "Enter")
+		s.Press(":", "drain db2", "Enter", "Tab").shows("wsrep_desync = ON", "Type db2 and Enter").Press("db2", "Enter")
 		s.shows("Finished", "1 done", "wants no clients")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
 		s.Press("u").shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "takes clients again").Press("Esc")
@@ -71,7 +71,7 @@ func TestSettingsOfASimulatedNodeAreTypedAndUndone(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
 		s.Press("3", "End", "a").shows("Actions on db3").Press("weight", "Enter").shows("pc.weight on db3: a whole number from 0 to 255, now 1")
 		s.Press("300", "Enter").shows(`"300" is not valid for pc.weight`).Press("Backspace", "Backspace", "Backspace", "3", "Enter")
-		s.shows("Set pc.weight of db3 to 3", "Afterwards, the total weight is 5", "pc.weight=3", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 5")
+		s.shows("Set pc.weight of db3 to 3", "Afterwards, the total weight is 5", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 5")
 		s.Press("u").shows("Set pc.weight of db3 to 1", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 3")
 		s.Press("Esc", "a", "limit", "Enter").shows("gcs.fc_limit on db3: a whole number from 1 to 1000000, now 16").Press("64", "Enter").shows("differs from db1 and db2", "Type db3").Press("db3", "Enter")
 		s.shows("Finished", "gcs.fc_limit is 64, and was 16")
@@ -140,7 +140,7 @@ func TestWhatAnotherConsoleChangedUnderAnOpenPlanStopsIt(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_provider_options=gcs.fc_limit=200"}); err != nil {
 			t.Fatal(err)
 		}
-		s.Press("db2", "Enter").shows("gcs.fc_limit on db2 is now 200, it was 16 when this was chosen: someone else has")
+		s.Press("db2", "Enter").shows("gcs.fc_limit on db2 is now 200, it was 16 when this was chosen")
 	})
 }
 
@@ -197,7 +197,7 @@ func TestACrashedNodeIsStartedFromTheKeyboardAndComesBackByIST(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
 		s.Press("Down", "Down").inject(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
 		s.Press("a").shows("Actions on db2", "On its host: service").Press("starts the service").shows("Shows the plan; confirm by typing").Press("Enter")
-		s.shows("Start the server of db2", "systemctl start mariadb", "passed").confirm().
+		s.shows("Start the server of db2", "Tab shows").confirm().
 			shows("Finished", "2 done", "it rejoined by IST").Press("Esc")
 		s.shows("3 of 3 nodes Synced")
 	})
@@ -209,7 +209,7 @@ func TestAnSSTIsForcedFromTheKeyboardAndACopyIsKept(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
 		s.inject(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer").Press(":", "force-sst-copy db3", "Enter")
 		s.shows("Copy the data of db3 and let it rejoin by SST", "Type shop-prod and Enter").
-			Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
+			Press("db3", "Enter").shows(`"db3" is not "shop-prod", so nothing was run`)
 		s.confirm().showsWithin(2*time.Minute, "Finished", " done", "it rejoined by SST").Press("Esc").
 			shows("3 of 3 nodes Synced")
 	})
@@ -222,6 +222,7 @@ func TestWhatADeadTransferLeftIsClearedFromTheKeyboard(t *testing.T) {
 		s.Press("Down", "Down", "Down").inject(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer")
 		s.inject(sim, demo.Action{Do: demo.Wipe, Node: "db3"}, demo.Action{Do: demo.Launch, Node: "db3"}).shows("receives its data")
 		s.inject(sim, demo.Action{Do: demo.Strand, Node: "db3"}).Press("a", "leftovers").shows("confirm by typing db3").Press("Enter")
-		s.shows("Remove failed state transfer leftovers on db3", "sst_in_progress").confirm().shows("Finished", "done")
+		s.shows("Remove failed state transfer leftovers on db3").Press("Tab").shows("sst_in_progress")
+		s.confirm().shows("Finished", "done")
 	})
 }

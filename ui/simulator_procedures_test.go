@@ -47,6 +47,7 @@ type rescuer struct {
 	words      []string
 	steps      []string // titles of the plans that were confirmed
 	declared   []string
+	sees       func(screen string) // is shown each screen that it answers; may be nil
 }
 
 // prompts maps prompts to the rescuer's keys; the first match wins.
@@ -56,13 +57,13 @@ var prompts = []struct {
 }{
 	{regexp.MustCompile(`Type (.+) and Enter to run this`), func(_ *rescuer, m []string) []string { return []string{m[1], "Enter"} }},
 	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walkthrough resumes by itself
-	{regexp.MustCompile(`Enter: (read now|show the plan|continue with this)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
-	{regexp.MustCompile(`y runs it, Esc leaves`), func(*rescuer, []string) []string { return []string{"y"} }},
+	{regexp.MustCompile(`Enter(: read now| continues with this)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
+	{regexp.MustCompile(`y runs it`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
 	{regexp.MustCompile(`Type now and Enter`), func(*rescuer, []string) []string { return []string{"now", "Enter"} }},
 	{regexp.MustCompile(`Say how db\d comes back`), func(*rescuer, []string) []string { return []string{"sst", "Enter"} }},
 	{regexp.MustCompile(`Type yes or no and Enter`), func(r *rescuer, _ []string) []string { return []string{r.copy, "Enter"} }},
-	{regexp.MustCompile(`Type (.+ is dead) and Enter:`), func(r *rescuer, m []string) []string {
+	{regexp.MustCompile(`Type (.+) and Enter:`), func(r *rescuer, m []string) []string {
 		if !slices.Contains(r.words, m[1]) {
 			return nil
 		}
@@ -74,7 +75,7 @@ var prompts = []struct {
 
 var finishedWell = regexp.MustCompile(`── Finished  \d+ done ─`)
 
-var confirmed = regexp.MustCompile(`── Confirm [^\n]*\n (.*?)  `)
+var confirmed = regexp.MustCompile(`── Confirm [^\n]*\n│ (.*?)  `)
 
 // recovers goes on until nothing is left to do.
 func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
@@ -96,6 +97,9 @@ func (r *rescuer) recovers(s *labScreen, patience time.Duration) {
 			if title := confirmed.FindStringSubmatch(text); title != nil && len(keys) == 2 {
 				// On a busy machine a stale snapshot may force a second confirmation of the same step.
 				r.steps = slices.Compact(append(r.steps, title[1]))
+			}
+			if len(keys) > 0 && r.sees != nil {
+				r.sees(text)
 			}
 			if len(keys) > 0 {
 				s.Press(keys...)
@@ -125,7 +129,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		s.shows("Done: The cluster is complete: db1, db2 and db3 are Synced").Press("Esc").
 			shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.
-		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
+		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "Bootstrap the cluster") || len(r.declared) > 0 {
 			t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
 		}
 		checkSimWhole(t, sim)
@@ -244,12 +248,12 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 			return nil
 		}
 		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, failing), shortWaits()).shows("3 of 3 nodes Synced")
-		s.Press(":", "rolling restart", "Enter").shows("Drain db", "Type shop-prod").Press("shop-prod", "Enter")
+		s.Press(":", "rolling restart", "Enter").shows("is drained", "Type shop-prod").Press("shop-prod", "Enter")
 		s.showsWithin(time.Minute, "The start of", "Job for mariadb.service failed", "0 of 3 done",
 			"Type shop-prod or abort and Enter to continue")
 		mended.Store(true)
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter to continue")
-		s.Press("abort", "Enter").shows("aborted;", "Aborted before the end")
+		s.Press("abort", "Enter").shows("aborted;", "aborted before its end")
 	})
 }
 
@@ -263,9 +267,9 @@ func TestWhatAnAbortedRestartHasLeftIsUndoneInTheConsole(t *testing.T) {
 		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, works), console.Options{}).shows("3 of 3 nodes Synced")
 		s.Press(":", "rolling restart", "Enter").shows("Type shop-prod")
 		s.Press("shop-prod", "Enter").shows("left to disconnect")
-		s.Press("p").shows("paused;", "was drained").Press("abort", "Enter").shows("aborted;", "was drained", "Enter: undo")
-		s.Press("Enter").shows("Undrain db", "show the plan").Press("Enter").shows("Run this?").Press("y")
-		s.shows("Aborted before the end").Press("Esc").shows("3 of 3 nodes Synced")
+		s.Press("p").shows("paused;", "was drained").Press("abort", "Enter").shows("aborted;", "was drained", "how to undo")
+		s.Press("Enter").shows("Undrain db", "Run this?").Press("y")
+		s.shows("aborted before its end").Press("Esc").shows("3 of 3 nodes Synced")
 	})
 }
 

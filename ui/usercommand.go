@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // userKeys returns the user-defined commands, which override all other keys.
@@ -148,20 +149,24 @@ func (m *confirmUserMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // Body shows exactly what is run.
 func (m *confirmUserMode) Body(s *console.Console, width, height int) []string {
-	p := s.PlanPage(width, false).Rule("Run "+m.name+"?", "on this machine, without a shell", "", "")
+	b := box.In(width, height)
+	b.Word, b.Style = "Confirm", s.St.Title
+	head := s.PlanPage(b.Width, false).Words(s.St.Title, "Run "+m.name+"? It runs on this machine, without a shell.")
+	p, question := head.Part(b.Width), head.Part(b.Width)
 	for _, word := range m.run.shown {
 		p.Verbatim(s.Line(3), s.St.Text, word)
 	}
-	return m.WindowWithMore(&s.Env, p.Lines(), width, height)
+	if m.Early {
+		question.Note(s.St.Notice, console.TooEarly)
+	}
+	question.Banner(s.St.Alert, box.YesOrNo("Run this?", "runs it"))
+	words := m.WindowWithMore(&s.Env, p.Lines(), b.Width, max(1, b.Height-head.Height()-question.Height()))
+	return b.Over(s.Kit, s.ViewPane(width, height), slices.Concat(head.Lines(), words, question.Lines()), width, height)
 }
 
 // Footer renders the key hints.
 func (m *confirmUserMode) Footer(s *console.Console, l *draw.Line) {
-	if m.Early {
-		l.To(1).Put(s.St.Warn, console.TooEarly)
-		return
-	}
-	s.KeyHelp(l, console.Key("y", "run it"), console.Key("Esc", "back"), m.ScrollKey())
+	s.KeyHelp(l, console.Key("y", "run"), console.Key("Esc", "back"), m.ScrollKey())
 }
 
 // stillRunning reports whether the thread is still listed for the same client.

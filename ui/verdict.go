@@ -129,7 +129,7 @@ func (s *shell) verdictKeys() string {
 	switch f := &s.Snap.Findings[0]; {
 	case f.Silenced():
 		return "" // it is not why
-	case procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "":
+	case s.offersRecovery():
 		return "v details  R recover "
 	case s.offersRemedy():
 		return "v details  a actions "
@@ -137,12 +137,24 @@ func (s *shell) verdictKeys() string {
 	return "v details "
 }
 
-// offersRemedy reports whether a leads to the action of a bad verdict. With a node selected, it lists that node's actions.
-func (s *shell) offersRemedy() bool {
-	if p, ok := s.Pane().(dialogs.NodePicker); ok && p.PickedNode() != "" && !followsVerdict(p) {
+// offersRecovery reports whether recovery is the way out of a bad verdict.
+func (s *shell) offersRecovery() bool {
+	if len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
 		return false
 	}
-	if len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
+	f := &s.Snap.Findings[0]
+	return !f.Silenced() && procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == ""
+}
+
+// picksNode reports whether the person has selected a node. Then a lists the actions of that node.
+func (s *shell) picksNode() bool {
+	p, ok := s.Pane().(dialogs.NodePicker)
+	return ok && p.PickedNode() != "" && !followsVerdict(p)
+}
+
+// offersRemedy reports whether a leads to the action of a bad verdict.
+func (s *shell) offersRemedy() bool {
+	if s.picksNode() || len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
 		return false
 	}
 	f := &s.Snap.Findings[0]
@@ -161,6 +173,9 @@ func followsVerdict(p dialogs.NodePicker) bool {
 
 // remedyKeys opens the plan of that action above the verdict's details, where Esc then leads.
 func (s *shell) remedyKeys() []console.Action {
+	if s.offersRecovery() && !s.picksNode() {
+		return []console.Action{console.Do("recovery for the verdict", s.recovery.Show, "a").Detail("the same as R")}
+	}
 	if !s.offersRemedy() {
 		return nil
 	}

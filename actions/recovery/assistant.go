@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/terminal/checklist"
+	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -117,7 +117,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if (q.Words == "" || text != q.Words) && !slices.Contains(q.Answers, text) {
-		expected := checklist.Answers(q.Words, q.Answers)
+		expected := form.Answers(q.Words, q.Answers)
 		return fmt.Errorf("%q is not a valid answer here; expected: %s", model.Printable(text, 80), expected)
 	}
 	a.failed = failedStep{} // the answer changes what the step rests on

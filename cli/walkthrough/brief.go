@@ -11,7 +11,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/terminal/checklist"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -60,7 +59,6 @@ const screenRows = 22
 
 // omissions drop parts of a move, the least important first. What is asked, run and lost always stays.
 var omissions = []func(*page, *steps.Move){
-	func(p *page, _ *steps.Move) { p.noUnknowns = true },
 	func(_ *page, m *steps.Move) { m.Found = m.Found[:min(len(m.Found), 2)] },
 	func(p *page, _ *steps.Move) { p.table = "" },
 	func(p *page, _ *steps.Move) { p.effects = 2 },
@@ -106,22 +104,6 @@ func positions(turns []steps.Turn) string {
 	}
 	_ = table.Flush()
 	return text.String()
-}
-
-// briefPlan shows the commands of a plan, and what about it is not as usual.
-func (p *page) briefPlan(plan *actions.Plan, agreed bool) {
-	listed, _ := checklist.Split(plan.Checks)
-	for _, c := range listed {
-		if c.Verdict != actions.Waived || !p.noUnknowns {
-			p.part("  "+verdictMarks[c.Verdict], c.Summary())
-		}
-	}
-	for _, s := range plan.Steps {
-		p.line(fmt.Sprintf("%-*s %s", labelWidth-1, "  on "+model.Printable(s.Where(), 60), model.Printable(s.Text, 2000)))
-	}
-	if !agreed {
-		p.forecast(plan)
-	}
 }
 
 // isNews reports whether an update of a run is worth a line: it has gone wrong, or the run has been silent for a while.

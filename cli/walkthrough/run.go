@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/terminal/checklist"
+	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
@@ -225,7 +225,7 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 		w.shown = ""
 		return err
 	}
-	want := "Type " + checklist.Answers(q.Words, q.Answers)
+	want := "Type " + form.Answers(q.Words, q.Answers)
 	return w.answer(ctx, m, want+"; Enter looks again, q leaves:")
 }
 

@@ -38,9 +38,9 @@ func TestAStepIsShownWithItsEvidence(t *testing.T) {
 	text := textOf(step())
 	for _, word := range []string{
 		"SITUATION    Split brain\n", "  found      db3, says: Primary", "  side       db1 and db2: seqno 7, clients 3",
-		"MEANS        Every side takes writes.\n", "NEXT STEP    Stop the server of db3\n", "  then       its clients", "  LOST       nothing yet\n",
-		"  ok         it runs: as process 7\n", "  declared   db1 answers: declared\n", "  step 1     on db3: shuts it down\n             systemctl stop mariadb\n",
-		"  undone by  start it\n", "  instead    Wait: i shows",
+		"MEANS        Every side takes writes.\n", "NEXT STEP    Stop the server of db3\n", "  then       its clients", "  AT RISK    nothing yet\n",
+		"  passed     it runs: as process 7\n", "  declared   db1 answers: declared\n", "  on db3     systemctl stop mariadb\n",
+		"  undo       start it\n", "  instead    Wait: i shows",
 	} {
 		if !strings.Contains(text, word) {
 			t.Errorf("lacks %q:\n%s", word, text)
@@ -141,11 +141,10 @@ func TestQLeavesWhileTooLittleIsKnown(t *testing.T) {
 	})
 }
 
-func TestBeforeAQuestionPassedChecksAreOnlyCounted(t *testing.T) {
+func TestBeforeAQuestionPassedChecksAreLeftOut(t *testing.T) {
 	var out strings.Builder
 	New(nil, &out, nil).showFolded(step())
-	_, after, _ := strings.Cut(out.String(), "db1 answers")
-	if !strings.Contains(after, "1 check") || strings.Contains(out.String(), "as process 7") {
+	if !strings.Contains(out.String(), "db1 answers") || strings.Contains(out.String(), "as process 7") {
 		t.Error(out.String())
 	}
 }

@@ -5,11 +5,10 @@ import (
 	"io"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/terminal/checklist"
+	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // width is the column at which text wraps.
@@ -46,11 +45,9 @@ func (p *page) move(m *steps.Move) string {
 		kind = "ENDED"
 	}
 	p.part(kind, m.Title)
+	p.step(m)
 	for _, text := range m.Will {
 		p.part("  then", text)
-	}
-	for _, text := range m.Lost {
-		p.part("  LOST", text)
 	}
 	for _, c := range m.ByHand {
 		label := "  by hand"
@@ -61,17 +58,59 @@ func (p *page) move(m *steps.Move) string {
 		p.line("             " + model.Printable(c.Line, 500))
 		p.part("", c.Why)
 	}
-	p.next(m)
+	p.alternative(m)
 	return p.text.String()
 }
 
-// next shows the plan of a move, and its alternative.
-func (p *page) next(m *steps.Move) {
-	if m.Kind == steps.Act && p.brief {
-		p.briefPlan(m.Plan, m.Agreed)
-	} else if m.Kind == steps.Act {
-		p.plan(m.Plan)
+// step shows what a move loses and, if it has a plan, the form of that.
+func (p *page) step(m *steps.Move) {
+	f := form.Form{Risks: m.Lost}
+	if m.Kind == steps.Act {
+		f = form.Of(m.Plan, m.Lost...)
 	}
+	for _, text := range f.Risks {
+		if text == risk.None {
+			p.part("  risk", text)
+		} else {
+			p.part("  AT RISK", text)
+		}
+	}
+	effects := 0
+	for _, line := range f.Summary {
+		if line.Kind == form.Effect || line.Kind == form.Declared {
+			if effects++; p.brief && (m.Agreed || (p.effects > 0 && effects > p.effects)) {
+				continue
+			}
+		}
+		p.part("  "+line.Label(), line.Text)
+	}
+	p.commands(f.Commands)
+	for _, line := range f.Details {
+		if !p.brief && (!p.folded || line.Kind != form.Passed) {
+			p.part("  "+line.Label(), line.Text)
+		}
+	}
+}
+
+// commands shows each on one line, so that it can be copied.
+func (p *page) commands(all []form.Line) {
+	for _, c := range all {
+		if c.Kind == form.Command {
+			where := "  on " + model.Printable(c.Label(), 60)
+			p.line(fmt.Sprintf("%-*s %s", labelWidth-1, where, model.Printable(c.Text, 2000)))
+		}
+		switch {
+		case p.brief:
+		case c.Kind == form.Command:
+			p.part("", c.Step.About)
+		default:
+			p.part("  "+c.Label(), c.Text)
+		}
+	}
+}
+
+// alternative names the step that can be taken instead.
+func (p *page) alternative(m *steps.Move) {
 	switch {
 	case m.Instead == nil || m.Kind == steps.Done:
 	case m.Kind == steps.Act && m.Instead.Kind == steps.Ask:
@@ -87,54 +126,16 @@ var kindWords = map[steps.Kind]string{
 	steps.Ask: "ASKED", steps.Act: "NEXT STEP", steps.Watch: "WAITING", steps.Done: "DONE", steps.Refused: "REFUSED",
 }
 
-var verdictMarks = map[actions.Verdict]string{actions.Met: "ok", actions.Failed: "FAILED", actions.Unknown: "UNKNOWN", actions.Waived: "declared"}
-
 // page is text for people, cut into lines.
 type page struct {
-	text   strings.Builder
-	folded bool // checks that passed are only counted
-	brief  bool
-	table  string // follows the situation
-	// What a page that is too long leaves out of a plan.
-	noUnknowns bool // nor the risks that the person has accepted
-	effects    int  // the most that are shown; 0 for all
+	text    strings.Builder
+	folded  bool // checks that passed are left out
+	brief   bool
+	table   string // follows the situation
+	effects int    // the most that a brief page shows; 0 for all
 }
 
 func (p *page) line(text string) { p.text.WriteString(text + "\n") }
-
-// plan shows what is run, and what was checked for it.
-func (p *page) plan(plan *actions.Plan) {
-	p.part("PLAN", plan.Title)
-	listed, passed := checklist.Split(plan.Checks)
-	if !p.folded {
-		listed, passed = append(listed, passed...), nil
-	}
-	for _, c := range listed {
-		p.part("  "+verdictMarks[c.Verdict], c.Summary())
-	}
-	if len(passed) > 0 {
-		p.part("  "+verdictMarks[actions.Met], phrase.Count(len(passed), "check")+" passed (the audit log keeps all)")
-	}
-	p.part("  on", plan.Route)
-	for i, s := range plan.Steps {
-		p.part(fmt.Sprintf("  step %d", i+1), "on "+s.Where()+": "+s.About)
-		p.line("             " + model.Printable(s.Text, 2000))
-	}
-	p.forecast(plan)
-	p.part("  seen by", plan.Verify)
-	p.part("  undone by", plan.Undo)
-}
-
-func (p *page) forecast(plan *actions.Plan) {
-	for i, e := range plan.Effects {
-		if p.effects == 0 || i < p.effects {
-			p.part("  effect", e)
-		}
-	}
-	for i := 0; i < len(plan.Unknowns) && !p.noUnknowns; i++ {
-		p.part("  unknown", plan.Unknowns[i])
-	}
-}
 
 // sideText renders one side of a split brain.
 func sideText(s *steps.Side) string {

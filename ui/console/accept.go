@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // accepter is a feed that waits for approval before connecting to a server known only from the group or a replication
@@ -35,7 +36,7 @@ func (s *Console) askToAccept(id string) bool {
 }
 
 func (m *acceptMode) Press(s *Console, k tea.KeyPressMsg) tea.Cmd {
-	if k.String() != "esc" && m.TooSoon(s) {
+	if k.String() == "enter" || (k.String() != "esc" && m.TooSoon(s)) {
 		return nil
 	}
 	s.Mode = m.under
@@ -51,7 +52,8 @@ func (m *acceptMode) Press(s *Console, k tea.KeyPressMsg) tea.Cmd {
 func (m *acceptMode) Body(s *Console, width, height int) []string {
 	e := &s.Env
 	title, why := "Unknown member", []string{
-		"The group lists it as a member, but nothing else does: neither the addresses you gave nor wsrep_cluster_address on a trusted server.",
+		"The group lists it as a member, but neither the addresses that you gave " +
+			"nor wsrep_cluster_address on a trusted server name it.",
 		"Anyone who can reach the group's port can join. If this server is not yours, it gets your account's password, and you have an intruder.",
 	}
 	if by := s.Snap.Node(m.node.FedBy); by != nil {
@@ -60,14 +62,11 @@ func (m *acceptMode) Body(s *Console, width, height int) []string {
 			"Any account that may replicate can register there under any address. If this server is not yours, it gets your account's password.",
 		}
 	}
-	p := e.PlanPage(width, false).Rule(title, "", "", "").Words(e.St.Title, "Connect to "+e.Redact(m.node.Address)+"?")
-	p.Gap().Words(e.St.Text, why[0]).Gap().Words(e.St.Text, why[1])
-	return p.Ask("", e.St.Warn, height, func(p *Page) {
-		if m.Early {
-			p.Note(e.St.Notice, TooEarly)
-		}
-		p.Banner(e.St.Alert, "Is it yours?  y connects, any other key cancels")
-	}).Lines()
+	q := box.Question{
+		Word: title, Title: "Connect to " + e.Redact(m.node.Address) + "?", Risk: why[1], Effects: why[:1],
+		Prompt: box.YesOrNo("Is it yours?", "connects"), Early: m.Early,
+	}
+	return q.Over(e.Kit, s.ViewPane(width, height), width, height)
 }
 
 func (m *acceptMode) Footer(s *Console, l *draw.Line) {

@@ -1,19 +1,17 @@
 package console
 
-import "github.com/galeratop/galeratop/ui/draw"
+import (
+	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
+)
 
-// boxedHeight is the least height that has room for a border around a question.
-const boxedHeight = 18
-
-// Ask adds a question, set off from the text around it: by a box or, if the height is scarce, not at all.
+// Ask adds a question, set off from the text around it by a box.
 func (p *Page) Ask(title string, st draw.Style, height int, fill func(*Page)) *Page {
-	if height < boxedHeight {
-		fill(p)
-		return p
-	}
-	inside := p.Part(min(p.Width-draw.BoxCells, maxProseWidth+2))
+	b := box.In(p.Width, height)
+	b.Word, b.Style = title, st
+	inside := p.Part(b.Width)
 	fill(inside)
-	return p.Put(p.e.Box(draw.Frame{Title: title, Style: st, TitleStyle: p.e.St.Title}, inside.Block()))
+	return p.Add(b.Draw(p.e.Kit, inside.Lines())...)
 }
 
 // Banner adds text on the background of its style. It is not redacted.

@@ -1,6 +1,10 @@
 package console
 
-import "time"
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/ui/internal/box"
+)
 
 // ConfirmDelay is how long a prompt is shown before a key counts as an answer. Type-ahead and pasted text were meant
 // for something else.
@@ -22,4 +26,4 @@ func (q *Question) TooSoon(s *Console) bool {
 }
 
 // TooEarly is the message for such a key.
-const TooEarly = "key ignored: it came before you could read this"
+const TooEarly = box.TooEarly

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -208,16 +209,14 @@ func (r *Running) Stage() actions.Stage {
 
 // Summary describes the run in one line.
 func (r *Running) Summary() string {
-	text := r.Plan.Title + ": " + r.Tally()
-	overall := r.Overall.Text
-	if len(r.Steps) == 1 && r.Steps[0].Text != "" {
-		text = r.Plan.Title + ": " + StageWords[r.Steps[0].Stage] + ", " + r.Steps[0].Text
-		overall = strings.TrimPrefix(overall, r.Steps[0].Text+"; ") // a note follows the step's own result
+	title, result := r.Plan.Title, r.Overall.Text
+	if !r.Over || r.Stage() != actions.Done || result == "" {
+		title += " (" + r.Tally() + ")"
 	}
-	if r.Overall.Text != "" && r.Over && r.Overall.Text != r.First().Text {
-		text += "; " + overall
+	if len(r.Steps) == 1 && (!r.Over || result == "") {
+		result = r.Steps[0].Text
 	}
-	return text
+	return prose.Join(title, result)
 }
 
 // StageStyle returns the style for a stage.

@@ -48,6 +48,18 @@ func placeOf(under console.Mode) string {
 	return ""
 }
 
+// procedureStep is a proposal that is the next step of a procedure, whose screen stands around the box.
+type procedureStep interface {
+	Lost() []string
+	// Alternative returns the title of the step that can be taken instead, or "".
+	Alternative() string
+	ShowAlternative(*console.Console)
+	Around(s *console.Console, box []string, width, height int) []string
+	// Scroller scrolls the reasons below the box.
+	Scroller() *console.Scroller
+	Leave(*console.Console)
+}
+
 // titler is a proposal that redacts its own title.
 type titler interface{ Title(*console.Env) string }
 
@@ -66,6 +78,7 @@ type DialogMode struct {
 	typed     console.Input
 	mistyped  string // what was typed instead of the word
 	listAll   bool   // every check and statement is listed
+	seeks     bool   // the next drawing scrolls to them
 	askedWord bool   // it has asked for the word, which may still be typed after the plan is refused
 	cramped   bool   // the screen has no room for the title, the question and a line of the plan
 	staleFor  string // how long the feed has been silent
@@ -161,7 +174,7 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return m.typeConfirmation(s, k)
 	case k.String() == "y":
 		return m.Run(s)
-	default:
+	case k.String() != "enter": // text that was meant for something else must not get as far as its first y
 		m.Leave(s, "nothing was done")
 	}
 	return nil
@@ -178,11 +191,16 @@ func (m *DialogMode) pressRefused(s *console.Console, k tea.KeyPressMsg, why str
 
 // navigate handles the keys that answer nothing.
 func (m *DialogMode) navigate(s *console.Console, k tea.KeyPressMsg) bool {
+	step, isStep := m.Proposal.(procedureStep)
+	if isStep && step.Alternative() != "" && len(m.typed.Text) == 0 && k.String() == strings.ToLower(m.alternativeKey()) {
+		step.ShowAlternative(s)
+		return true
+	}
 	switch k.String() {
 	case "up", "down", "pgup", "pgdown", "home", "end":
-		m.Scroller.Press(s, k)
+		m.scroller().Press(s, k)
 	case "tab":
-		m.listAll = !m.listAll
+		m.listAll, m.seeks, m.Top = !m.listAll, !m.listAll, 0
 	case "left":
 		return m.choose(s, -1)
 	case "right":
@@ -196,6 +214,22 @@ func (m *DialogMode) navigate(s *console.Console, k tea.KeyPressMsg) bool {
 		return false
 	}
 	return true
+}
+
+// scroller returns what the keys scroll: the form, or the reasons of its step if the form is all in view.
+func (m *DialogMode) scroller() *console.Scroller {
+	if step, ok := m.Proposal.(procedureStep); ok && m.Lines <= m.Height {
+		return step.Scroller()
+	}
+	return &m.Scroller
+}
+
+// alternativeKey returns the key that shows the alternative to a step. It cannot be the first letter of the answer.
+func (m *DialogMode) alternativeKey() string {
+	if m.level > actions.LevelYes && strings.HasPrefix(m.word, "i") {
+		return "Right"
+	}
+	return "i"
 }
 
 func (m *DialogMode) choose(s *console.Console, by int) bool {
@@ -249,5 +283,9 @@ func (m *DialogMode) Run(s *console.Console) tea.Cmd {
 // Leave closes the dialog and shows a message in the footer.
 func (m *DialogMode) Leave(s *console.Console, say string) {
 	s.Mode = m.under
+	if step, ok := m.Proposal.(procedureStep); ok {
+		step.Leave(s)
+		return
+	}
 	s.Notify(say)
 }

@@ -1,30 +1,21 @@
 package dialogs
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/terminal/checklist"
+	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
-var verdictWords = map[actions.Verdict]string{
-	actions.Met: "passed", actions.Failed: "FAILED", actions.Unknown: "UNKNOWN", actions.Waived: "waived",
-}
-
-// How many entries of a long list are shown until it is expanded.
-const (
-	maxSteps    = 8 // a third of this on small screens
-	maxExcluded = 8
-	maxChanges  = 3
-)
+// maxChanges is how many of the changes since the dialog opened are listed.
+const maxChanges = 3
 
 // ProductionNote returns the note for the heading of a screen that changes a production cluster, or "".
 func ProductionNote(s *console.Console) string {
@@ -34,39 +25,82 @@ func ProductionNote(s *console.Console) string {
 	return ""
 }
 
-// Body draws the plan and, right below it, the question. Only the plan scrolls.
+// Body draws the form in a box: over the pane, or within the screen of its procedure.
 func (m *DialogMode) Body(s *console.Console, width, height int) []string {
-	m.staleFor, m.cramped = s.StaleFor(), false
-	head, question := m.frame(s, width, height)
-	if m.refusal() == "" && len(head)+len(question) >= height {
-		m.cramped = true
-		head, question = m.frame(s, width, height)
+	step, isStep := m.Proposal.(procedureStep)
+	if !isStep {
+		b := box.In(width, height)
+		b.Note = ProductionNote(s)
+		return b.Over(s.Kit, s.ViewPane(width, height), m.fill(s, &b), width, height)
 	}
-	head = head[:min(len(head), max(1, height-len(question)))]
-	text := m.Text(&s.Env, width, height >= console.RoomyHeight)
-	return slices.Concat(head, m.WindowWithMore(&s.Env, text, width, max(0, height-len(head)-len(question))), question)
+	b := box.In(width, height-1) // the procedure has a heading
+	return step.Around(s, b.Draw(s.Kit, m.fill(s, &b)), width, height)
 }
 
-// frame renders what stands above and below the plan.
-func (m *DialogMode) frame(s *console.Console, width, height int) (head, question []string) {
-	e, word, st := &s.Env, "Confirm", s.St.Title
+// fill labels the box and returns its content. The title, the risks and the question do not scroll.
+func (m *DialogMode) fill(s *console.Console, b *box.Box) []string {
+	const leastToScroll = 3
+	e := &s.Env
+	m.staleFor, m.cramped = s.StaleFor(), false
+	head, question := m.head(e, b.Width), m.question(s, b.Width)
+	if m.refusal() == "" && len(head)+len(question) >= b.Height {
+		m.cramped = true
+		question = m.question(s, b.Width)
+	}
+	head = head[:min(len(head), max(1, b.Height-len(question)))]
+	risks, text := m.risks(e, b.Width), m.Text(e, b.Width, false)
+	room := max(0, b.Height-len(head)-len(question))
+	if len(risks)+min(len(text), leastToScroll) > room {
+		risks, text = nil, append(risks, text...)
+	}
+	m.label(e, b)
+	text = m.WindowWithMore(e, text, b.Width, room-len(risks))
+	if len(risks)+len(text) < room {
+		text = append(slices.Clip(text), e.Line(b.Width).String())
+	}
+	return slices.Concat(head, risks, text, question)
+}
+
+func (m *DialogMode) label(e *console.Env, b *box.Box) {
+	b.Word, b.Style, b.Detail, b.NoteStyle = "Confirm", e.St.Title, placeOf(m.under), e.St.Crit
 	switch {
 	case m.pending != "":
-		word, st = "Reading", e.St.Notice
+		b.Word, b.Style = "Reading", e.St.Notice
+		return
 	case m.refusal() != "":
-		word, st = "Refused", e.St.Crit
+		b.Word, b.Style = "Refused", e.St.Crit
 	}
-	p := e.PlanPage(width, false).Rule(word, placeOf(m.under), ProductionNote(s), e.St.Crit).Words(e.St.Title, m.Title(e))
-	if a, ok := m.Proposal.(Annotator); ok {
-		for _, text := range a.About(e) {
-			if _, statements := a.(*killProposal); statements {
-				p.Note(e.St.Accent, text)
-			} else {
-				p.Words(e.St.Accent, text) // what is lost must be read in full
-			}
+	noun := "statement"
+	if m.Plan.OnHost() || len(m.Plan.Places) > 0 {
+		noun = "command"
+	}
+	b.Hint = phrase.Count(len(m.Plan.Steps), noun)
+	if len(m.Plan.Steps) != m.InitialSteps {
+		b.Hint += fmt.Sprintf(" (%d when this opened)", m.InitialSteps)
+	}
+	if len(m.Plan.Checks) > 0 {
+		b.Hint += " and " + phrase.Count(len(m.Plan.Checks), "check")
+	}
+	if !m.listAll {
+		b.Hint = "Tab shows " + b.Hint
+	}
+}
+
+// head renders the title and what the plan is about.
+func (m *DialogMode) head(e *console.Env, width int) []string {
+	p := e.PlanPage(width, false).Words(e.St.Title, m.Title(e))
+	a, annotates := m.Proposal.(Annotator)
+	if !annotates {
+		return p.Lines()
+	}
+	for _, text := range a.About(e) {
+		if _, statements := a.(*killProposal); statements {
+			p.Note(e.St.Accent, text)
+		} else {
+			p.Words(e.St.Accent, text)
 		}
 	}
-	return p.Lines(), p.Part(width).Ask("", st, height, func(p *console.Page) { m.question(s, p) }).Lines()
+	return p.Lines()
 }
 
 // Title returns the title of the plan, redacted in privacy mode.
@@ -77,102 +111,70 @@ func (m *DialogMode) Title(e *console.Env) string {
 	return e.RedactPlan(m.Plan.Title)
 }
 
-// Text renders the whole plan, in two columns on a wide screen. The checks come first, so that Tab opens them in view.
-func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
-	p := e.PlanPage(width, spaced)
-	_, sweeps := m.Proposal.(*sweepProposal)
-	switch {
-	case sweeps && m.pending != "":
-	case m.kills() && !m.listAll:
-		m.brief(e, p)
-	case p.Wide():
-		p.Columns(func(p *console.Page) { m.notes(e, m.effects(e, m.checks(e, p))) }, func(p *console.Page) { m.steps(e, p) })
-	case sweeps:
-		m.notes(e, m.checks(e, m.steps(e, m.effects(e, p))))
-	case m.refusal() == "" && len(m.Plan.Places) > 0: // the commands of a balancer alone fill a small screen
-		m.notes(e, m.steps(e, m.effects(e, m.checks(e, p))))
-	default:
-		m.notes(e, m.effects(e, m.steps(e, m.checks(e, p))))
+func (m *DialogMode) form() form.Form {
+	if m.pending != "" {
+		return form.Form{}
+	}
+	if step, ok := m.Proposal.(procedureStep); ok {
+		return form.Of(m.Plan, step.Lost()...)
+	}
+	return form.Of(m.Plan)
+}
+
+func (m *DialogMode) risks(e *console.Env, width int) []string {
+	p := e.PlanPage(width, false)
+	for _, text := range m.form().Risks {
+		if text == risk.None {
+			p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, text)
+		} else {
+			p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, text)
+		}
 	}
 	return p.Lines()
 }
 
-// kills reports whether the plan is a kill, of which the cost is shown, and the rest only after Tab.
-func (m *DialogMode) kills() bool {
-	if p, sweeps := m.Proposal.(*sweepProposal); sweeps {
-		return !p.limits
-	}
-	_, kills := m.Proposal.(*killProposal)
-	return kills
-}
-
-func (m *DialogMode) brief(e *console.Env, p *console.Page) {
-	if open, _ := checklist.Split(m.Plan.Checks); len(open) > 0 {
-		m.checks(e, p)
-	}
-	if len(m.Plan.Steps) > 0 {
-		p.Bullets(e.St.Text, m.Plan.Effects...)
-		for _, unknown := range m.Plan.Unknowns {
-			p.Bullets(e.St.Dim, "unknown: "+unknown)
+// Text renders the part of the form that scrolls: what the plan does and, after Tab, its commands and checks.
+func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
+	f, p := m.form(), e.PlanPage(width, spaced)
+	for _, line := range f.Summary {
+		if line.Kind != form.LeftOut || (!m.listAll && !slices.Contains(m.changes, line.Text)) {
+			addLine(e, p, &line)
 		}
 	}
-	for _, reason := range byReason(m.Plan.Excluded) {
-		if reason != m.Plan.Refused && !slices.Contains(m.changes, reason) {
-			p.Bullets(e.St.Warn, "left out, "+reason)
-		}
+	if !m.listAll {
+		return p.Lines()
 	}
-	p.Note(e.St.Dim, "Tab shows the checks and the statements.")
+	if m.seeks {
+		m.Top, m.seeks = p.Height(), false
+	}
+	for _, line := range slices.Concat(f.Commands, f.Details) {
+		addLine(e, p, &line)
+	}
+	return p.Lines()
 }
 
-// byReason says each reason for an exclusion once.
-func byReason(all []actions.Exclusion) (lines []string) {
-	var groups lists.Groups[string, string]
-	for _, x := range all {
-		groups.Add(x.Reason, x.What)
+func addLine(e *console.Env, p *console.Page, line *form.Line) {
+	const labelWidth = 10
+	label := func(st draw.Style) *draw.Line {
+		return e.Line(max(labelWidth, min(draw.Cells(line.Label())+2, p.Width/4))).To(1).Put(st, line.Label())
 	}
-	for _, reason := range groups.Keys {
-		who := groups.Of[reason][0]
-		if count := len(groups.Of[reason]); count > 1 {
-			who = phrase.Count(count, "thread")
+	switch line.Kind {
+	case form.Effect:
+		p.Bullets(e.St.Text, line.Text)
+	case form.Command:
+		p.Verbatim(label(e.St.Accent), e.St.Text, stepText(e, line.Step))
+		if line.Step.About != "" { // one line is enough to recognise a statement
+			p.Add(e.Line(p.Width).To(labelWidth+2).Put(e.St.Dim, e.RedactPlan(line.Step.About)).String())
 		}
-		lines = append(lines, who+": "+reason)
+	case form.Failed:
+		p.Item(label(e.St.Crit), e.St.Text, line.Text)
+	case form.Unproven, form.Declared, form.LeftOut:
+		p.Item(label(e.St.Warn), e.St.Text, line.Text)
+	case form.Passed:
+		p.Item(label(e.St.Ok), e.St.Text, line.Text)
+	default:
+		p.Item(label(e.St.Dim), e.St.Text, line.Text)
 	}
-	return lines
-}
-
-// checks adds the checks with their evidence, the worst first. Those that passed are only counted until Tab is pressed.
-func (m *DialogMode) checks(e *console.Env, p *console.Page) *console.Page {
-	listed, passed := checklist.Split(m.Plan.Checks)
-	if m.listAll {
-		listed, passed = append(listed, passed...), nil
-	}
-	if len(listed) > 0 || (len(passed) > 0 && p.Spaced) {
-		p.Heading("Checks")
-	}
-	for _, c := range listed {
-		sign, st := e.G.Level[0], e.St.Ok
-		switch c.Verdict {
-		case actions.Failed:
-			sign, st = e.G.Level[3], e.St.Crit
-		case actions.Unknown:
-			sign, st = "?", e.St.Warn
-		case actions.Waived:
-			sign, st = e.G.Level[2], e.St.Warn
-		}
-		p.Item(e.Line(11).To(1).Put(st, sign+" "+verdictWords[c.Verdict]), e.St.Text, c.Summary())
-	}
-	if len(passed) > 0 {
-		p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Dim, phrase.Count(len(passed), "check")+" passed (Tab shows all)")
-	}
-	return p
-}
-
-// nodeWidth returns the width of the column that names the node of each step.
-func nodeWidth(plan *actions.Plan, width int) (cells int) {
-	for i := range plan.Steps {
-		cells = max(cells, draw.Cells(plan.Steps[i].Where()))
-	}
-	return min(cells, width/4)
 }
 
 // stepText returns a statement of our own, which privacy mode shows verbatim unless it names an account.
@@ -183,105 +185,40 @@ func stepText(e *console.Env, step *actions.Step) string {
 	return step.Text
 }
 
-// steps adds the steps and the exclusions.
-func (m *DialogMode) steps(e *console.Env, p *console.Page) *console.Page {
-	note, st := phrase.Count(len(m.Plan.Steps), stepNoun(m.Plan)), e.St.Dim
-	if len(m.Plan.Steps) != m.InitialSteps {
-		note, st = fmt.Sprintf("%s, %d when this opened", note, m.InitialSteps), e.St.Warn
-	}
-	p.Rule("What runs", "", note, st)
-	if m.Plan.Route != "" {
-		p.Say(e.St.Dim, "on "+m.Plan.Route)
-	}
-	node := nodeWidth(m.Plan, p.Width)
-	m.list(e, p, len(m.Plan.Steps), m.stepLimit(p.Spaced), func(i int) {
-		step := &m.Plan.Steps[i]
-		p.Verbatim(e.Line(node+3).To(1).Field(e.St.Accent, step.Where(), node, false), e.St.Text, stepText(e, step))
-		if step.About != "" { // one line is enough to recognise a statement
-			p.Add(e.Line(p.Width).To(node+5).Put(e.St.Dim, e.RedactPlan(step.About)).String())
-		}
-	})
-	if len(m.Plan.Excluded) > 0 {
-		p.Heading("Left out: " + strconv.Itoa(len(m.Plan.Excluded)))
-	}
-	m.list(e, p, len(m.Plan.Excluded), maxExcluded, func(i int) {
-		p.Item(e.Mark(e.St.Warn, e.G.Dot), e.St.Text, m.Plan.Excluded[i].What+": "+m.Plan.Excluded[i].Reason)
-	})
-	return p
-}
-
-// list adds the entries of a list or, until it is expanded, the first of them and the number of the others.
-func (m *DialogMode) list(e *console.Env, p *console.Page, entries, limit int, add func(int)) {
-	for i := range entries {
-		if rest := entries - i; i >= limit && rest > 1 && !m.listAll {
-			p.Note(e.St.Notice, fmt.Sprintf("and %d more: Tab lists them", rest))
-			return
-		}
-		add(i)
-	}
-}
-
-func stepNoun(p *actions.Plan) string {
-	if p.OnHost() || len(p.Places) > 0 {
-		return "command"
-	}
-	return "statement"
-}
-
-// stepLimit returns how many steps are shown at first, so that the effects stay on the screen.
-func (m *DialogMode) stepLimit(spaced bool) int {
-	if spaced {
-		return maxSteps
-	}
-	return max(1, maxSteps/3)
-}
-
-func (m *DialogMode) effects(e *console.Env, p *console.Page) *console.Page {
-	if len(m.Plan.Steps) == 0 {
-		return p
-	}
-	return p.List("What it does", e.St.Text, m.Plan.Effects...)
-}
-
-// notes adds the unknowns, the verification and how to undo the plan.
-func (m *DialogMode) notes(e *console.Env, p *console.Page) {
-	if len(m.Plan.Steps) > 0 {
-		p.List("What is unknown", e.St.Text, m.Plan.Unknowns...).List("How it is verified", e.St.Text, m.Plan.Verify)
-		p.List("How it is undone", e.St.Text, cmp.Or(m.Plan.Undo, "It cannot be undone."))
-	}
-}
-
-// question adds what has changed since the dialog opened, then the prompt or the refusal.
-func (m *DialogMode) question(s *console.Console, p *console.Page) {
+// question renders what has changed since the dialog opened, the choices, and the prompt or the refusal.
+func (m *DialogMode) question(s *console.Console, width int) []string {
+	p := s.PlanPage(width, false)
 	if m.pending != "" {
-		p.Words(s.St.Notice, m.pending)
-		return
+		return p.Words(s.St.Notice, m.pending).Lines()
 	}
 	if m.Early {
 		p.Note(s.St.Notice, console.TooEarly)
 	}
 	for i, change := range m.changes[:min(len(m.changes), maxChanges)] {
 		if rest := len(m.changes) - i; i == maxChanges-1 && rest > 1 {
-			change = fmt.Sprintf("and %d more changes like this", rest)
+			change = fmt.Sprintf("There are %d more changes like this.", rest)
 		}
 		p.Note(s.St.Warn, s.G.Level[2]+" "+s.RedactPlan(change))
 	}
-	m.remindOfOverrides(&s.Env, p)
 	m.addChoices(&s.Env, p)
 	if s.Paused {
-		p.Note(s.St.Notice, "the display is paused; this uses the newest snapshot")
+		p.Note(s.St.Notice, "The display is paused, but this plan uses the newest snapshot.")
 	}
 	switch why := m.refusal(); {
 	case why != "":
 		m.askWaiver(&s.Env, p.Banner(s.St.Alarm, "REFUSED: "+s.RedactPlan(why)))
 	case m.level <= actions.LevelYes:
-		p.Banner(s.St.Alert, "Run this?  y runs it, any other key cancels")
+		p.Banner(s.St.Alert, box.YesOrNo("Run this?", "runs it"))
 	default:
 		m.askWord(&s.Env, p, m.word, "run this", "run")
 	}
+	return p.Lines()
 }
 
 func (m *DialogMode) addChoices(e *console.Env, p *console.Page) {
+	if step, ok := m.Proposal.(procedureStep); ok && step.Alternative() != "" {
+		p.Item(e.Mark(e.St.Key, m.alternativeKey()), e.St.Text, "Instead: "+step.Alternative())
+	}
 	c, offers := m.Proposal.(chooser)
 	if !offers || len(m.Plan.Steps) == 0 {
 		return
@@ -301,25 +238,23 @@ func (m *DialogMode) addChoices(e *console.Env, p *console.Page) {
 // askWord adds the prompt for a word, after the word that was typed instead.
 func (m *DialogMode) askWord(e *console.Env, p *console.Page, word, to, done string) {
 	if m.mistyped != "" {
-		p.Note(e.St.Crit, fmt.Sprintf("%q is not %q: nothing was %s", m.mistyped, word, done))
+		p.Note(e.St.Crit, fmt.Sprintf("%q is not %q, so nothing was %s.", m.mistyped, word, done))
 	}
 	p.Prompt("Type "+word+" and Enter to "+to+":", &m.typed)
 }
 
 // Footer renders the key hints.
 func (m *DialogMode) Footer(s *console.Console, l *draw.Line) {
-	ready, refused, esc := m.pending == "", m.refusal() != "", "back"
-	asks := ready && !refused
-	if asks {
-		esc = "cancel"
-	}
-	folded := len(m.Plan.Steps) > m.stepLimit(s.Height >= console.RoomyHeight)+1 || len(m.Plan.Excluded) > maxExcluded+1
-	_, passed := checklist.Split(m.Plan.Checks)
-	tab := "show all"
+	ready, refused := m.pending == "", m.refusal() != ""
+	asks, tab, scroll := ready && !refused, "details", m.ScrollKey()
 	if m.listAll {
-		tab = "show less"
+		tab = "hide the details"
+	}
+	if step, ok := m.Proposal.(procedureStep); ok && step.Scroller().ScrollKey().Enabled() {
+		scroll = step.Scroller().ScrollKey()
 	}
 	s.KeyHelp(l, console.KeyIf(ready && refused && m.waiver() != nil, "Enter", "declare it"),
-		console.KeyIf(asks && m.level <= actions.LevelYes, "y", "run"), console.KeyIf(asks && m.level > actions.LevelYes, "Enter", "run"),
-		console.Key("Esc", esc), console.KeyIf(folded || len(passed) > 0 || m.kills(), "Tab", tab), m.ScrollKey())
+		console.KeyIf(asks && m.level <= actions.LevelYes, "y", "run"),
+		console.KeyIf(asks && m.level > actions.LevelYes, "Enter", "run"),
+		console.Key("Esc", "back"), console.KeyIf(ready, "Tab", tab), scroll)
 }

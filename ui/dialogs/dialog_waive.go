@@ -55,23 +55,12 @@ func (m *DialogMode) askWaiver(e *console.Env, p *console.Page) {
 	if w == nil {
 		return
 	}
-	text := "Only you can know this. If it is not true: " + w.Risk
+	text := "Only you can know this. If you are wrong, this is the risk. " + w.Risk
 	if w.Deliberate {
-		text = "If you override this: " + w.Risk
+		text = "An override has this risk. " + w.Risk
 	}
 	if rest := len(m.Plan.Waivers()) - 1; rest > 0 {
-		text += fmt.Sprintf(" (%d more to declare after this)", rest)
+		text += fmt.Sprintf(" After this, %d more must be declared.", rest)
 	}
 	m.askWord(e, p.Say(e.St.Warn, text), w.Words, "declare it", "declared")
-}
-
-// remindOfOverrides repeats, next to the last question, the harm that was accepted on the way to it.
-func (m *DialogMode) remindOfOverrides(e *console.Env, p *console.Page) {
-	for _, c := range m.Plan.Checks {
-		for _, w := range c.Waivers {
-			if c.Verdict == actions.Waived && w.Deliberate {
-				p.Say(e.St.Warn, e.G.Level[2]+" Overridden: "+w.Risk)
-			}
-		}
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
@@ -277,7 +278,7 @@ func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 			changes = append(changes, x)
 		}
 	}
-	return p, byReason(changes)
+	return p, form.ByReason(changes)
 }
 
 // About returns the most frequent statements of the selected threads, and whose they are.
@@ -286,8 +287,8 @@ func (k *killProposal) About(e *console.Env) (lines []string) {
 	for _, same := range k.shown[:min(len(k.shown), most)] {
 		text := e.User(same[0].User) + ": " + cmp.Or(e.Query(same[0].Query), "idle")
 		if len(same) > 1 {
-			form := formText(e, sqltext.Normalise(same[0].Query), oneLine)
-			text = copies.Times(e, len(same)) + " " + e.User(same[0].User) + ": " + cmp.Or(form, "idle")
+			shape := formText(e, sqltext.Normalise(same[0].Query), oneLine)
+			text = copies.Times(e, len(same)) + " " + e.User(same[0].User) + ": " + cmp.Or(shape, "idle")
 		}
 		lines = append(lines, text)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
@@ -15,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // RunMode shows the progress of a run, step by step, and its result.
@@ -95,33 +97,34 @@ func (m *RunMode) undo(s *console.Console) {
 	undo(s, m.Run)
 }
 
-// Body renders the screen in place of the pane.
+// Body draws the run in a box over the pane.
 func (m *RunMode) Body(s *console.Console, width, height int) []string {
+	const leastHeight = 22
 	e, r := &s.Env, m.Run
-	word, st := "Running", e.St.Notice
-	took := draw.Duration(s.Now().Sub(r.Began))
+	b := box.In(width, min(height, max(leastHeight, height*3/5))) // a long output leaves the graphs in view
+	b.Word, b.Detail, b.Style = "Running", r.Tally(), e.St.Notice
+	b.Note, b.NoteStyle = draw.Duration(s.Now().Sub(r.Began)), e.St.Dim
 	if r.Over {
-		word, st, took = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
+		b.Word, b.Style, b.Note = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
+	} else if place := placeOf(m.Under); place != "" {
+		b.Note = place + ", " + b.Note
 	}
-	if place := placeOf(m.Under); place != "" && !r.Over {
-		took = place + ", " + took
-	}
-	head := e.PlanPage(width, false).Rule(word, r.Tally(), took, e.St.Dim).Say(e.St.Title, r.Plan.Title)
-	if line := progress.Line(s.Latest, width-2); line != "" && !r.Over {
+	head := e.PlanPage(b.Width, false).Say(e.St.Title, r.Plan.Title)
+	if line := progress.Line(s.Latest, b.Width-2); line != "" && !r.Over {
 		head.Say(e.St.Accent, line)
 	}
-	head.Gap()
-	end := head.Part(width).Gap().Say(st, m.outcome())
+	end := head.Part(b.Width).Say(b.Style, m.outcome())
 	if r.Over && m.inStop {
 		end.Say(relief(s, r))
 	} else if r.Over && len(m.waiters) > 0 {
 		end.Say(m.waitersRelief(s))
 	}
-	room := max(1, height-head.Height()-end.Height())
-	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
+	room := max(1, b.Height-head.Height()-end.Height())
+	p := m.steps(e, head.Part(b.Width)).Add(PersistLines(e, m.persistLines(s), b.Width)...)
 	m.addSweep(e, p)
 	m.output(e, p, room)
-	return slices.Concat(head.Lines(), m.Window(p.Lines(), room), end.Lines())
+	content := slices.Concat(head.Lines(), m.Window(p.Lines(), room), end.Lines())
+	return b.Over(s.Kit, s.ViewPane(width, height), content, width, height)
 }
 
 // Progress adds the steps of a run and as much of its output as fits in a page of some height.
@@ -143,6 +146,14 @@ func (m *RunMode) output(e *console.Env, p *console.Page, height int) {
 // Deprecated: Use Progress.
 func (m *RunMode) StepLines(e *console.Env, width int) []string {
 	return m.steps(e, e.PlanPage(width, false)).Lines()
+}
+
+// nodeWidth returns the width of the column that names the node of each step.
+func nodeWidth(plan *actions.Plan, width int) (cells int) {
+	for i := range plan.Steps {
+		cells = max(cells, draw.Cells(plan.Steps[i].Where()))
+	}
+	return min(cells, width/4)
 }
 
 // maxRunSteps keeps a frame cheap while thousands are killed.
@@ -196,15 +207,15 @@ func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.St
 func (m *RunMode) outcome() string {
 	switch r := m.Run; {
 	case r.Over && len(r.Steps) == 1 && r.Overall.Text == r.Steps[0].Text: // the step has said it
-		return "Finished: " + r.Tally()
+		return ""
 	case r.Over:
-		return cmp.Or(r.Overall.Text, "Finished: "+r.Tally())
+		return r.Overall.Text
 	case r.Cancelled:
-		return "Cancelled: steps not yet started are skipped; what was already sent to a server cannot be recalled."
+		return "The remaining steps are cancelled. What was already sent to a server cannot be recalled."
 	case r.Overall.Text != "" || r.Plan.Verify == "":
 		return r.Overall.Text
 	}
-	return "Verification: " + m.Run.Plan.Verify
+	return m.Run.Plan.Verify
 }
 
 // Footer renders the key hints.
@@ -213,12 +224,24 @@ func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 	case s.Message != "":
 		l.To(1).Put(s.St.Notice, s.Message)
 	case m.Run.Over:
-		s.KeyHelp(l, console.KeyIf(whyNoUndo(s, m.Run) == "", "u", "undo"), console.KeyIf(len(m.persistLines(s)) > 0, "y", "copy the lines"),
-			console.KeyIf(m.killed != nil, "e", "find its index"), console.Key("Any key", "goes back"), m.ScrollKey())
+		s.KeyHelp(l, m.resultKeys(s)...)
 	default:
-		s.KeyHelp(l, console.Key("Esc", "leaves it running in the background"),
+		s.KeyHelp(l, console.Key("Esc", "back, and leave it running"),
 			console.KeyIf(!m.Run.Cancelled, "c", "cancel remaining steps"), m.ScrollKey())
 	}
+}
+
+// resultKeys returns the hints below a result.
+func (m *RunMode) resultKeys(s *console.Console) []key.Binding {
+	keys := []key.Binding{
+		console.KeyIf(whyNoUndo(s, m.Run) == "", "u", "undo"),
+		console.KeyIf(len(m.persistLines(s)) > 0, "y", "copy the lines"),
+		console.KeyIf(m.killed != nil, "e", "find its index"), m.ScrollKey(),
+	}
+	if next, _ := m.sweepKeys(s.Snap); len(next) == 0 && !slices.ContainsFunc(keys, key.Binding.Enabled) {
+		return []key.Binding{console.Key("Any key", "goes back")}
+	}
+	return append([]key.Binding{console.Key("Esc", "back")}, keys...)
 }
 
 // persistLines returns the lines that persist the settings a finished run has changed, if any.

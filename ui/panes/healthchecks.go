@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // checkedMsg is the result of a check.
@@ -37,7 +38,7 @@ type checkQuestion struct {
 }
 
 func (m *checkQuestion) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	if k.String() != "esc" && m.TooSoon(s) {
+	if k.String() == "enter" || (k.String() != "esc" && m.TooSoon(s)) {
 		return nil
 	}
 	s.Mode = nil
@@ -48,19 +49,16 @@ func (m *checkQuestion) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 func (m *checkQuestion) Body(s *console.Console, width, height int) []string {
-	e := &s.Env
-	p := e.PlanPage(width, false).Rule("Check "+m.check.Word, "", "", "").Words(e.St.Text, m.check.Cost)
-	p.Gap().Words(e.St.Text, "It changes nothing, and runs in the background. In Health, "+m.check.Key+" stops it.")
-	return p.Ask("", e.St.Warn, height, func(p *console.Page) {
-		if m.Early {
-			p.Note(e.St.Notice, console.TooEarly)
-		}
-		p.Banner(e.St.Alert, "Start it?  y starts, any other key cancels")
-	}).Lines()
+	q := box.Question{
+		Word: "Confirm", Title: "Check " + m.check.Word, Risk: m.check.Cost,
+		Effects: []string{"The check changes nothing, and runs in the background. In Health, " + m.check.Key + " stops it."},
+		Prompt:  box.YesOrNo("Run this?", "runs it"), Early: m.Early,
+	}
+	return q.Over(s.Kit, s.ViewPane(width, height), width, height)
 }
 
 func (*checkQuestion) Footer(s *console.Console, l *draw.Line) {
-	s.KeyHelp(l, console.Key("y", "start"), console.Key("Esc", "back"))
+	s.KeyHelp(l, console.Key("y", "run"), console.Key("Esc", "back"))
 }
 
 // startCheck starts a check in the background.

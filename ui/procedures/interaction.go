@@ -15,6 +15,7 @@ import (
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // interaction is the prompt and the keys that the current step offers.
@@ -35,24 +36,24 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 	case w.unattended() && !w.instead:
 		return forUnattended(w)
 	case w.stepRunning():
-		return byEnter("A step is running. Enter shows it", "show it", (*Walkthrough).showRun)
+		return byEnter("A step is running. Enter shows it.", "show it", (*Walkthrough).showRun)
 	case m == nil:
-		return interaction{prompt: "checking the cluster", passive: true}
+		return interaction{prompt: "The cluster is being checked.", passive: true}
 	case w.changed != "":
-		return byEnter("Enter: continue with this step", "continue", (*Walkthrough).accept)
+		return byEnter("Enter continues with this step.", "continue", (*Walkthrough).accept)
 	}
 	return interactions[m.Kind](s, w, m)
 }
 
 func forUnattended(w *Walkthrough) interaction {
-	t := interaction{prompt: "Running unattended", passive: true, hints: hint("p", "pause before the next step")}
+	t := interaction{prompt: "The procedure goes on by itself.", passive: true, hints: hint("p", "pause before the next step")}
 	t.keys = onKey("p", (*Walkthrough).pause)
 	if w.stepRunning() {
-		t.prompt = "A step is running. The next starts automatically"
+		t.prompt = "A step is running. The next one starts automatically."
 		t.hints = append(t.hints, console.Key("Enter", "details"))
 		t.keys["enter"] = (*Walkthrough).showRun
 	} else {
-		t.offerAlternative(w.move, "If nothing happens,")
+		t.offerAlternative(w.move)
 	}
 	return t
 }
@@ -88,18 +89,18 @@ func forEnd(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	switch {
 	case m.Code == alter.CodeCheap && len(dialogs.KillsOf(s, w.statement)) > 0:
 		if dialogs.RefusesStatement(s) {
-			const prompt = "Enter: remove the query rule, which is no longer needed"
+			const prompt = "Enter removes the query rule, which is no longer needed."
 			return byEnter(prompt, "remove the rule", (*Walkthrough).endKills)
 		}
-		return byEnter("Enter: end the kills, which are no longer needed", "end the kills", (*Walkthrough).endKills)
+		return byEnter("Enter ends the kills, which are no longer needed.", "end the kills", (*Walkthrough).endKills)
 	case m.Instead != nil:
-		return byEnter("Enter: undo what is left. Esc leaves it as it is", "undo", (*Walkthrough).showAlternative)
+		return byEnter("Enter shows how to undo what is left.", "undo", (*Walkthrough).showAlternative)
 	case m.Aborted:
-		return interaction{prompt: "Aborted before the end. Esc goes back", passive: true}
+		return interaction{prompt: "The procedure was aborted before its end.", passive: true}
 	case len(m.Will)+len(m.ByHand)+len(m.Left)+len(m.Lost) > 0:
-		return interaction{prompt: "Finished. What is left for you is listed below. Esc goes back", passive: true}
+		return interaction{prompt: "Finished. What is left for you is listed below.", passive: true}
 	}
-	return interaction{prompt: "Nothing left to do. Esc goes back", passive: true}
+	return interaction{prompt: "Nothing left to do.", passive: true}
 }
 
 func forQuestion(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
@@ -122,7 +123,9 @@ func forQuestion(s *console.Console, _ *Walkthrough, m *steps.Move) interaction 
 func forPositions(q *steps.Question) interaction {
 	if slices.Contains(q.Answers, "y") {
 		run := func(w *Walkthrough, s *console.Console) tea.Cmd { return w.readHosts(s, q, "recovering positions") }
-		return interaction{prompt: "Run this?  y runs it, Esc leaves", hints: hint("y", "run"), keys: onKey("y", run)}
+		t := interaction{prompt: box.YesOrNo("Run this?", "runs it"), hints: hint("y", "run"), keys: onKey("y", run)}
+		t.keys["n"] = (*Walkthrough).Leave
+		return t
 	}
 	return interaction{
 		prompt: "Type " + strings.Join(q.Answers, " or ") + " and Enter to run this:", takesText: true,
@@ -133,7 +136,7 @@ func forPositions(q *steps.Question) interaction {
 				return w.recheck(s)
 			}
 			if !slices.Contains(q.Answers, text) {
-				w.errText = fmt.Sprintf("%q is not %q: nothing was run", text, strings.Join(q.Answers, " or "))
+				w.errText = fmt.Sprintf("%q is not %q, so nothing was run.", text, strings.Join(q.Answers, " or "))
 				return nil
 			}
 			return w.readHosts(s, q, "recovering positions")
@@ -143,7 +146,7 @@ func forPositions(q *steps.Question) interaction {
 
 // forReadOnly replaces a question that a read-only console may not answer.
 func forReadOnly() interaction {
-	return byEnter("Refused: read-only mode: no decisions or changes from here. Enter looks again", "check again",
+	return byEnter("In read-only mode, nothing can be decided or changed. Enter looks again.", "check again",
 		(*Walkthrough).recheck)
 }
 
@@ -153,7 +156,7 @@ func forTypedAnswer(q *steps.Question) interaction {
 	case q.Need == steps.NeedGo:
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
 	case q.Words == "":
-		prompt = capital(q.Text) + ": " + strings.Join(q.Answers, " or ") + ", and Enter:"
+		prompt = capital(q.Text) + " (" + strings.Join(q.Answers, " or ") + ") and Enter:"
 	case q.Dead && len(q.Answers) > 0: // the one that stands for all
 		prompt = "Type " + q.Answers[0] + " and Enter:"
 	}
@@ -163,30 +166,26 @@ func forTypedAnswer(q *steps.Question) interaction {
 	}
 }
 
-func forAction(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
-	if m.Agreed {
-		return interaction{prompt: "Confirmed with an earlier step, starts automatically. Esc stops it", passive: true}
-	}
-	t := byEnter("Enter: show the plan. Nothing runs until you confirm", "plan", (*Walkthrough).confirm)
-	t.offerAlternative(m, "Or")
-	return t
+// forAction is for a step that needs no answer; the others are asked for by their form.
+func forAction(*console.Console, *Walkthrough, *steps.Move) interaction {
+	return interaction{prompt: "You have confirmed this step with an earlier one. It starts in a moment.", passive: true}
 }
 
 func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
-	t := interaction{prompt: "Watching for " + draw.Duration(s.Now().Sub(w.shownAt)), passive: true}
+	t := interaction{prompt: "Watching for " + draw.Duration(s.Now().Sub(w.shownAt)) + ".", passive: true}
 	t.keys = map[string]func(*Walkthrough, *console.Console) tea.Cmd{}
 	if len(m.ByHand) > 0 {
 		c := m.ByHand[w.marked%len(m.ByHand)]
-		t.prompt, t.passive = "y: copy the command for "+c.Node+". Its effect is detected automatically", false
+		t.prompt, t.passive = "y copies the command for "+c.Node+". Its effect is detected automatically.", false
 		t.addCopyKeys(m)
 	}
-	t.offerAlternative(m, "If nothing happens,")
+	t.offerAlternative(m)
 	return t
 }
 
-func (t *interaction) offerAlternative(m *steps.Move, when string) {
+func (t *interaction) offerAlternative(m *steps.Move) {
 	if m.Instead != nil {
-		t.prompt += ". " + when + " i: " + m.Instead.Title
+		t.prompt += " If nothing happens, i shows this step: " + m.Instead.Title
 		t.hints = append(t.hints, console.Key("i", "instead"))
 		t.keys["i"] = (*Walkthrough).showAlternative
 	}
@@ -210,12 +209,12 @@ func forRefusal(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	case m.Question != nil:
 		return forTypedAnswer(m.Question)
 	case len(m.ByHand) > 0:
-		t := byEnter("Nothing is run from here. y copies the marked command; Enter looks again", "check again",
+		t := byEnter("Nothing is run from here. y copies the marked command, and Enter looks again.", "check again",
 			(*Walkthrough).recheck)
 		t.addCopyKeys(m)
 		return t
 	}
-	return byEnter("Nothing can be done from here now. Enter looks again", "check again", (*Walkthrough).recheck)
+	return byEnter("Nothing can be done from here now. Enter looks again.", "check again", (*Walkthrough).recheck)
 }
 
 func (w *Walkthrough) accept(*console.Console) tea.Cmd {
@@ -277,14 +276,20 @@ func (w *Walkthrough) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case name == "P":
 		s.TogglePrivacy()
 	default:
-		w.keyNote = console.KeyName(model.Printable(name, 20)) + " does nothing here: the last line has the keys"
+		w.keyNote = console.KeyName(model.Printable(name, 20)) + " does nothing here. The last line has the keys."
 	}
 	return nil
 }
 
+// startsSoon reports whether the step on the screen is about to start, because an earlier confirmation covers it.
+func (w *Walkthrough) startsSoon() bool {
+	m := w.shown()
+	return m != nil && m.Agreed && !m.Unattended && !w.stepRunning()
+}
+
 // Leave goes back; running work continues.
 func (w *Walkthrough) Leave(s *console.Console) tea.Cmd {
-	if m := w.shown(); m != nil && m.Agreed && !m.Unattended && !w.stepRunning() {
+	if w.startsSoon() {
 		w.Hold()
 		return nil
 	}

@@ -1,6 +1,8 @@
 package procedures
 
 import (
+	"cmp"
+
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -18,10 +20,18 @@ type stepProposal struct {
 
 var _ dialogs.Annotator = (*stepProposal)(nil)
 
-// confirm shows the plan of the step.
-func (w *Walkthrough) confirm(s *console.Console) tea.Cmd {
-	dialogs.Propose(s, &stepProposal{w, w.shown().Plan})
-	return nil
+// asksToRun reports whether the step on the screen is a plan that awaits its confirmation.
+func (w *Walkthrough) asksToRun() bool {
+	m := w.shown()
+	idle := w.busy == "" && !w.stepRunning() && w.changed == "" && (!w.unattended() || w.instead)
+	return idle && m != nil && m.Kind == steps.Act && !m.Agreed
+}
+
+// propose opens the form of the step, if it is due.
+func (w *Walkthrough) propose(s *console.Console) {
+	if s.Mode == console.Mode(w) && w.asksToRun() {
+		dialogs.Propose(s, &stepProposal{w, w.shown().Plan})
+	}
 }
 
 func (p *stepProposal) Demand() model.Subject { return dialogs.PlanDemand }
@@ -34,21 +44,40 @@ func (p *stepProposal) Plan(*model.Snapshot) (*actions.Plan, []string) {
 	return m.Plan, dialogs.ChangedChecks(p.first.Checks, m.Plan.Checks)
 }
 
-// About lists what the step loses, and whether confirming it covers later steps.
-func (p *stepProposal) About(e *console.Env) []string {
-	m := p.owner.shown()
-	if m == nil {
-		return nil
-	}
-	var out []string
-	for _, text := range m.Lost {
-		out = append(out, "Lost: "+e.RedactPlan(text))
-	}
-	if len(m.Covers) > 0 {
-		out = append(out, "This also confirms the steps that follow: they start unless you press Esc")
-	}
-	return out
+// Title is that of the step, which may say more than its plan.
+func (p *stepProposal) Title(e *console.Env) string {
+	return e.RedactPlan(cmp.Or(p.owner.shown(), &steps.Move{Title: p.first.Title}).Title)
 }
+
+// About says whether the confirmation covers later steps.
+func (p *stepProposal) About(*console.Env) []string {
+	if m := p.owner.shown(); m != nil && len(m.Covers) > 0 {
+		return []string{"The steps that follow then start without another question."}
+	}
+	return nil
+}
+
+func (p *stepProposal) Lost() []string { return cmp.Or(p.owner.shown(), &steps.Move{}).Lost }
+
+func (p *stepProposal) Alternative() string {
+	if m := p.owner.shown(); m != nil && m.Instead != nil {
+		return m.Instead.Title
+	}
+	return ""
+}
+
+func (p *stepProposal) ShowAlternative(s *console.Console) {
+	s.Mode = p.owner
+	p.owner.showAlternative(s)
+}
+
+func (p *stepProposal) Around(s *console.Console, box []string, width, height int) []string {
+	return p.owner.around(s, box, false, width, height)
+}
+
+func (p *stepProposal) Scroller() *console.Scroller { return &p.owner.Scroller }
+
+func (p *stepProposal) Leave(s *console.Console) { p.owner.Leave(s) }
 
 func (p *stepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 	return p.owner.startStep(s, plan)

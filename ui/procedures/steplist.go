@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/ui/console"
@@ -42,7 +41,7 @@ func (w *Walkthrough) record(s *console.Console, text string, stage actions.Stag
 	w.done = append(w.done, step)
 }
 
-// stepsDone counts the plans that have run. Questions and readings cannot be foreseen, and would make the total grow.
+// stepsDone counts the plans that have run.
 func (w *Walkthrough) stepsDone() (count int) {
 	for _, d := range w.done {
 		count = max(count, d.number)
@@ -50,7 +49,7 @@ func (w *Walkthrough) stepsDone() (count int) {
 	return count
 }
 
-// Place says where the procedure stands, as in "step 4 of 7"; "" if no step is due.
+// Place says where the procedure stands, as in "step 4" or "server 2 of 3"; "" if no step is due.
 func (w *Walkthrough) Place() string {
 	m := w.shown()
 	if m == nil || m.Kind == steps.Done || m.Kind == steps.Refused {
@@ -62,19 +61,10 @@ func (w *Walkthrough) Place() string {
 		}
 		return ""
 	}
-	next, all := w.stepsDone()+1, w.stepsDone()+len(m.Then)
-	stops := m.Order != nil && (m.Order.Action == service.Stop || m.Order.Action == service.Kill)
-	switch {
-	case m.Kind == steps.Act && !stops:
-		return fmt.Sprintf("step %d of %d", next, all+1)
-	case m.Kind != steps.Watch && len(m.Then) == 0:
-		return fmt.Sprintf("step %d", next)
-	case m.Kind == steps.Act: // what is found on a stopped server may add steps or save some
-		return fmt.Sprintf("step %d of about %d", next, all+1)
-	case all > next: // a single step needs no number
-		return fmt.Sprintf("before step %d of about %d", next, all)
+	if m.Kind != steps.Act {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf("step %d", w.stepsDone()+1) // what is found on the way changes the total
 }
 
 func stepLabel(e *console.Env, st draw.Style, symbol string, number int) *draw.Line {
@@ -113,8 +103,8 @@ func (w *Walkthrough) nextSteps(e *console.Env, p *console.Page, m *steps.Move, 
 		number++
 	}
 	for i, text := range m.Then[:min(most, len(m.Then))] {
-		if rest := len(m.Then) - most; i == most-1 && rest > 0 {
-			text += fmt.Sprintf(" (step %d of %d)", number+i, number+i+rest)
+		if i == most-1 && len(m.Then) > most {
+			text += " (more steps follow)"
 		}
 		p.Item(stepLabel(e, e.St.Dim, e.G.Dot, number+i), e.St.Dim, text)
 	}

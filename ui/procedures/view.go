@@ -7,24 +7,35 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // Body draws the question between the steps that are done and those to come. Its reasons follow, and only they scroll.
 func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
+	b := box.In(width, height-1)
+	b.Word, b.Style = capital(w.Place()), borderStyle(&s.Env, w.shown())
+	p := s.PlanPage(b.Width, false)
+	lostIsCut := w.question(s, p, max(2, height/3))
+	return w.around(s, b.Draw(s.Kit, p.Lines()), lostIsCut, width, height)
+}
+
+// around draws the screen of the procedure around the box of its step, which gets its room first.
+func (w *Walkthrough) around(s *console.Console, stepBox []string, lostIsCut bool, width, height int) []string {
 	e, m, detail := &s.Env, w.shown(), ""
 	if m != nil && w.progress(m) != w.title {
 		detail = w.progress(m)
 	}
 	head := e.PlanPage(width, false).Rule(w.title, detail, dialogs.ProductionNote(s), e.St.Crit)
-	listed := max(0, height-10) / 6 // lines for each of the two lists
+	listed := max(0, min((height-10)/6, (height-len(stepBox)-4)/2)) // lines for each of the two lists
 	first := w.firstListed(e, head, listed)
 	w.doneSteps(e, head, first, len(w.done))
-	lostIsCut := false
-	head.Ask(capital(w.Place()), borderStyle(e, m), height, func(p *console.Page) { lostIsCut = w.question(s, p, max(2, height/6)) })
+	head.Add(stepBox...)
 	if m != nil {
 		w.nextSteps(e, head, m, listed)
 	}
@@ -98,19 +109,18 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 	}
 }
 
-// lossLabel tells what a step loses from what a wrong declaration would do.
-func lossLabel(m *steps.Move) string {
-	if m.Question != nil && slices.Equal(m.Lost, []string{m.Question.Risk}) {
-		return "Risk: "
+func lossSign(e *console.Env, m *steps.Move) string {
+	if slices.Equal(m.Lost, []string{risk.None}) {
+		return ""
 	}
-	return "Lost: "
+	return e.G.Level[2] + " "
 }
 
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func losses(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"writes made only on the side you give up, except in the copies of its data. " +
-			"Your answer also confirms its stop"}
+		return []string{"Writes that exist only on the other side are lost, except in the copies of its data. " +
+			"The other side is then stopped without another question."}
 	}
 	return m.Lost
 }
@@ -192,13 +202,13 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 	if w.changed != "" && w.busy == "" {
 		text := " The next step has changed. It was: " + w.changed
 		if m != nil && m.Title == w.changed {
-			text = " The details of this step have changed. Read them again"
+			text = " The details of this step have changed. Read them again."
 		}
 		brief(e.St.Warn, e.G.Level[2]+text)
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)
-		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, lossLabel(m)+strings.Join(losses(m), "; "))
+		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, lossSign(e, m)+prose.Join(losses(m)...))
 	}
 	brief(e.St.Accent, progress.Line(s.Latest, p.Width-2))
 	brief(e.St.Crit, w.errText)
@@ -253,6 +263,8 @@ func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 	}
 	esc := w.escHint
 	switch {
+	case w.startsSoon():
+		esc = "stop it"
 	case w.instead && w.move != nil && w.move.Kind == steps.Act:
 		esc = "back to the first choice"
 	case w.instead:

@@ -92,9 +92,10 @@ func (w *Walkthrough) unattended() bool { return w.move != nil && w.move.Unatten
 // follows reports whether the next step is of interest.
 func (w *Walkthrough) follows() bool { return w.open || w.unattended() || w.keepsOut }
 
-// Poll asks the guide for the next step after each snapshot, and when the feed goes stale.
+// Poll asks the guide for the next step after each snapshot, and when the feed goes stale. It follows every message,
+// so it is also where the form of a step opens.
 func (w *Walkthrough) Poll(s *console.Console) tea.Cmd {
-	if w.polling || w.busy != "" || w.stepRunning() {
+	if w.propose(s); w.polling || w.busy != "" || w.stepRunning() {
 		return nil
 	}
 	if !w.follows() {

@@ -25,7 +25,7 @@ type person struct {
 }
 
 var (
-	planTitle    = regexp.MustCompile(`── Confirm.*\n *(\S.*\S)`)
+	planTitle    = regexp.MustCompile(`── Confirm.*\n.*?│ (\S.*?\S) +│`)
 	nextStep     = regexp.MustCompile(`(?m)^ (\w) +NEXT: (\w+)`)
 	offersAction = regexp.MustCompile(`(WARNING|CRITICAL).*a actions`)
 )

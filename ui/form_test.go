@@ -1,0 +1,138 @@
+package ui
+
+import (
+	"context"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+func TestRisksStayOnTheScreenWhateverElseIsShown(t *testing.T) {
+	const risk = "All data of db2 is replaced."
+	plan := func(*model.Snapshot) *actions.Plan {
+		p := manyPlan(nil)
+		p.Effects, p.Risks = append(slices.Repeat([]string{"Something else happens."}, 60), risk), []string{risk}
+		return p
+	}
+	for _, size := range sizes {
+		withPlan(t, console.Options{}, size[0], size[1], plan, func(s *screen, _ *fakeRunner) {
+			for _, key := range []string{"!", "End", "Tab", "PgDn", "End"} {
+				s.Press(key).Has("▲ "+risk, "Type 31 threads")
+			}
+		})
+	}
+}
+
+func TestTheGraphsStayInViewDuringAQuestionAndItsResult(t *testing.T) {
+	withPlan(t, console.Options{}, 160, 50, manyPlan, func(s *screen, r *fakeRunner) {
+		s.Press("!").Has("── Confirm", "── writes/s", "── Nodes").Press("31 threads", "Enter")
+		close(r.jobs[0].news)
+		s.settle().Has("── Finished", "── writes/s", "── Nodes")
+	})
+}
+
+var formBox = regexp.MustCompile(`(?s)╭── Confirm[^\n]*\n(.*?)│ (Run this\?|Type )`)
+
+// maxFormLines is what a usual plan may have before its question.
+const maxFormLines = 12
+
+// formOn returns the lines before the question of a plan, or nil.
+func formOn(screen string) []string {
+	m := formBox.FindStringSubmatch(screen)
+	if m == nil {
+		return nil
+	}
+	return strings.Split(strings.TrimSuffix(m[1], "\n"), "\n")
+}
+
+// onSmallScreen starts the console on a scenario of the demo, with host access.
+func onSmallScreen(t *testing.T, scenario string) (*labScreen, *demo.Cluster) {
+	t.Helper()
+	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Scenario: scenario})
+	actiontest.Must(t, err)
+	t.Cleanup(func() { _ = sim.Close() })
+	transport := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+	opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
+	hosts := actions.Hosts{Transport: transport, Name: sim.HostOf}
+	s := onScreen(t, 80, 24, t.TempDir()+"/audit.jsonl", sim.Addresses(), sim.Driver, hosts, opt)
+	time.Sleep(40 * time.Second)
+	return s, sim
+}
+
+// Nothing of such a form scrolls, so each of its risks is on the screen.
+func TestTheFormOfEveryActionFitsASmallScreen(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	stop := func(name string) demo.Action { return demo.Action{Do: demo.Stop, Node: name} }
+	for name, happens := range map[string][]demo.Action{
+		"calm": nil, "stopped": {stop("db2")}, "hung": {{Do: demo.Hang, Node: "db2"}},
+		"all stopped": {stop("db1"), stop("db3"), stop("db2")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, sim := onSmallScreen(t, "calm")
+				for _, a := range happens {
+					actiontest.Must(t, sim.Do(a))
+					time.Sleep(15 * time.Second)
+				}
+				tryEveryForm(s)
+			})
+		})
+	}
+}
+
+func tryEveryForm(s *labScreen) {
+	shown := 0
+	for _, a := range slices.Concat(nodes.Actions(&model.Node{}), service.Actions()) {
+		s.Press(":", a.ID+" db2", "Enter")
+		time.Sleep(2 * time.Second)
+		text := s.text()
+		if lines := formOn(text); lines != nil {
+			shown++
+			if s.t.Log(strings.Join(lines, "\n")); len(lines) > maxFormLines || strings.Contains(text, "more lines") {
+				s.t.Errorf("the form of %s does not fit:\n%s", a.ID, text)
+			}
+		}
+		s.Press("Esc", "Esc")
+		time.Sleep(time.Second)
+	}
+	if shown == 0 {
+		s.t.Error("no action could be confirmed")
+	}
+}
+
+func TestEveryStepOfARecoveryFitsASmallScreen(t *testing.T) {
+	short.Skip(t)
+	t.Parallel()
+	for _, scenario := range []string{
+		"full-crash", "full-crash-lost", "no-primary", "split-brain", "evicted", "needs-sst", "stuck-donor", "stale-sst",
+	} {
+		t.Run(scenario, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, _ := onSmallScreen(t, scenario)
+				words := []string{"db2 is dead", "db3 is dead", "fixed", "skip the unsaved writes of db3"}
+				r := rescuer{side: "db1", copy: "yes", words: words}
+				r.sees = func(text string) {
+					if t.Log(text); strings.Contains(strings.Join(formOn(text), ""), "more lines") {
+						t.Errorf("the form does not fit:\n%s", text)
+					}
+				}
+				r.recovers(s.Press("a"), 15*time.Minute) // the verdict's key leads to the recovery
+			})
+		})
+	}
+}
