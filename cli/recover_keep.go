@@ -20,7 +20,8 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 	if err != nil {
 		return err
 	}
-	w.Print("The rows of " + strings.Join(names, ", ") + " are kept. LOST: everything that only " + strings.Join(called, ", ") + " has. " +
+	w.Print("The rows of " + strings.Join(names, ", ") + " are kept. " +
+		"Everything that only " + strings.Join(called, ", ") + " has is lost. " +
 		"Each is copied before it is rebuilt by SST; " + backup.Brief(w.Runner.Latest()) + ".")
 	for {
 		if ok, err := w.Confirm(ctx, w.Runner.Options.Session.Cluster); err != nil {

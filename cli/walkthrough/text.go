@@ -3,10 +3,10 @@ package walkthrough
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 )
@@ -69,10 +69,10 @@ func (p *page) step(m *steps.Move) {
 		f = form.Of(m.Plan, m.Lost...)
 	}
 	for _, text := range f.Risks {
-		if text == risk.None {
-			p.part("  risk", text)
+		if slices.Contains(m.Lost, text) {
+			p.part("  LOST", text)
 		} else {
-			p.part("  AT RISK", text)
+			p.part("  RISK", text)
 		}
 	}
 	effects := 0

@@ -214,18 +214,17 @@ func (r *round) act(id string, n *cluster.Node) bool {
 
 // heed reads the warnings of a plan, as the person who confirms it would.
 func (r *round) heed(text string) {
-	for line := range strings.Lines(text) {
-		switch _, warning, warns := strings.Cut(line, "WARNING: "); {
-		case !warns:
+	for warning := range strings.Lines(text) {
+		switch {
 		case strings.Contains(warning, "two writers"):
 			r.twoWriters = true
 		case strings.Contains(warning, "miss what they have written"):
 			r.missing = true
 		case strings.Contains(warning, "may not be served"):
 			r.outage = time.Hour
-		case strings.Contains(warning, "reconnect"):
+		case strings.Contains(warning, "until their clients reconnect"):
 			r.reconnects = true
-		case strings.Contains(warning, "fail"):
+		case strings.Contains(warning, "new ones fail"):
 			r.outage = max(r.outage, warnedOutage)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -148,7 +149,8 @@ func (p *drillProcess) wait() bool {
 		select {
 		case err := <-p.ended:
 			text := p.person.Text()
-			p.heed(strings.ReplaceAll(text, "\n"+strings.Repeat(" ", 13), " ")) // its lines are wrapped
+			unwrapped := strings.ReplaceAll(text, "\n"+strings.Repeat(" ", 13), " ")
+			p.heed(strings.Join(regexp.MustCompile(`(?m)^ +(LOST|RISK) .*`).FindAllString(unwrapped, -1), "\n"))
 			p.note("RAN %d steps: %v", steps(), err)
 			p.Cleanup(func() {
 				if p.Failed() {

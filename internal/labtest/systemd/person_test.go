@@ -31,7 +31,7 @@ var wording = struct {
 	running: regexp.MustCompile(`(?m)^NEXT STEP`),
 	refused: regexp.MustCompile(`^REFUSED`),
 	lost:    regexp.MustCompile(`(?m)^\s*LOST\s+(.*)`),
-	noLoss:  regexp.MustCompile(`(?i)^nothing`),
+	noLoss:  regexp.MustCompile(`^No data is lost`),
 
 	prompt:       regexp.MustCompile(`(?i)[^\n]*\bq\b[^\n]*: $`),
 	offer:        regexp.MustCompile(`(?i)\btype ([^;]+);`),
@@ -49,7 +49,7 @@ var wording = struct {
 	stepDone:   regexp.MustCompile(`(?m)^DONE: `),
 	replaces:   regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),
 	noWrites:   regexp.MustCompile(`(?i)\bno transactions\b`),
-	unlessKept: regexp.MustCompile(`^unless (.*?) kept`),
+	unlessKept: regexp.MustCompile(`^If you give up (.*?), you lose`),
 	done:       regexp.MustCompile(`^DONE`),
 	stops:      regexp.MustCompile(`^NEXT STEP (Stop|Give up)`),
 	discard:    regexp.MustCompile(`(?i)discard`),
