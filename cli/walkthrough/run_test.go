@@ -144,7 +144,7 @@ func TestQLeavesWhileTooLittleIsKnown(t *testing.T) {
 func TestBeforeAQuestionPassedChecksAreLeftOut(t *testing.T) {
 	var out strings.Builder
 	New(nil, &out, nil).showFolded(step())
-	if !strings.Contains(out.String(), "db1 answers") || strings.Contains(out.String(), "as process 7") {
+	if !strings.Contains(out.String(), "systemctl stop") || strings.Contains(out.String(), "as process 7") {
 		t.Error(out.String())
 	}
 }

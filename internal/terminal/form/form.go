@@ -3,9 +3,11 @@ package form
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -63,12 +65,15 @@ type Form struct {
 func Of(p *actions.Plan, lost ...string) Form {
 	var f Form
 	for _, c := range p.Checks {
-		switch line := (Line{Kind: kinds[c.Verdict], Text: c.Summary()}); {
-		case c.Verdict == actions.Met, c.Verdict != actions.Waived && c.Evidence == p.ShortRefusal(): // the refusal says it
-			f.Details = append(f.Details, line)
-		default:
+		line := Line{Kind: kinds[c.Verdict], Text: c.Summary()}
+		if blocks := line.Kind <= Unproven; blocks && c.Evidence != p.ShortRefusal() { // the refusal says the first
 			f.Summary = append(f.Summary, line)
+		} else {
+			f.Details = append(f.Details, line)
 		}
+	}
+	if len(p.Declared) > 0 {
+		f.Summary = append(f.Summary, Line{Kind: Declared, Text: `"` + strings.Join(p.Declared, `", "`) + `"`})
 	}
 	if len(p.Steps) > 0 {
 		f.Risks = risks(p, lost)
@@ -103,7 +108,9 @@ func risks(p *actions.Plan, lost []string) (all []string) {
 		}
 	}
 	for _, text := range texts {
-		all = lists.AppendNew(all, text)
+		if text != risk.None || !p.Replaces { // beside "all data is replaced", that would read as a contradiction
+			all = lists.AppendNew(all, text)
+		}
 	}
 	return all
 }
