@@ -101,7 +101,7 @@ func RejoinWarning(s *model.Snapshot, node string) string {
 	}
 	switch c := CompareBuild(s, node, BuildOf(n)); c.Kind {
 	case Incompatible:
-		return "THERE IS NO WAY BACK: " + c.Text + "; it can rejoin only after an upgrade"
+		return "There is no way back: " + c.Text + "; it can rejoin only after an upgrade"
 	case MaybeIncompatible:
 		return "THERE MAY BE NO WAY BACK: " + c.Text
 	}

@@ -74,7 +74,7 @@ func TestTheLastOldMemberHasNoWayBack(t *testing.T) {
 		versions []string
 		says     string
 	}{
-		{[]string{"26.4.20", "26.4.23", "26.4.23"}, "THERE IS NO WAY BACK"},
+		{[]string{"26.4.20", "26.4.23", "26.4.23"}, "There is no way back"},
 		{[]string{"26.4.20", "26.4.23", "26.4.23", "?"}, "THERE MAY BE NO WAY BACK"},
 		{[]string{"26.4.20", "26.4.20", "26.4.23"}, ""},
 		{[]string{"26.4.23", "26.4.20", "26.4.20"}, ""},

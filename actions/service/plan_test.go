@@ -26,7 +26,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{Stop, func(*machines) {}, actions.LevelNode, "systemctl stop mariadb", "The rest stays Primary"},
 		{
 			Stop, func(m *machines) { m.provider("26.4.20", 1); m.provider("26.4.23", 2, 3) },
-			actions.LevelNode, "systemctl stop mariadb", "THERE IS NO WAY BACK: Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3",
+			actions.LevelNode, "systemctl stop mariadb", "There is no way back: Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3",
 		},
 		{Start, func(m *machines) {
 			m.stop(1, 990)
