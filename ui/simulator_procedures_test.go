@@ -223,7 +223,7 @@ func TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard(t *testing.
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{ShortWaits: true})
-		s.Press(":", "rolling restart", "Enter").shows("3 servers", "one after the other", "Drain db", "Type shop-prod and Enter")
+		s.Press(":", "rolling restart", "Enter").shows("3 servers", "one after the other", "is drained", "Type shop-prod and Enter")
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done", "done, by IST").close()
 		well := func(string, []string) error { return nil }
 		s = onHostsAgain(t, s.audit, sim.Addresses()[:1], sim.Driver, hostsOf(sim, well), shortWaits())

@@ -51,7 +51,7 @@ var evictRows = []*nodeRow{
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 			if len(left) > 0 {
-				return actions.Verifying, leaving.Listed(c.node.Name, lookup.Names(left))
+				return actions.Verifying, leaving.StillMember(c.node.Name, lookup.Names(left))
 			}
 			return actions.Done, "No member lists " + c.node.Name + " any more."
 		},

@@ -177,7 +177,7 @@ func verifyStopped(c *Case) (actions.Stage, string) {
 	case len(rest) == 0:
 		return actions.Verifying, c.node.Name + " is gone, but no other node has been seen Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, leaving.Listed(c.node.Name, lookup.Names(holding))
+		return actions.Verifying, leaving.StillMember(c.node.Name, lookup.Names(holding))
 	}
 	return actions.Done, leaving.Stopped(c.node.Name+" is stopped.", lookup.Names(rest))
 }

@@ -146,7 +146,7 @@ func (c *hostCase) restGoesOn() (actions.Stage, string) {
 		return actions.Verifying, "The process of " + c.node.Name + " is gone, but no other node has been seen " +
 			"Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, leaving.Listed(c.node.Name, lookup.Names(holding))
+		return actions.Verifying, leaving.StillMember(c.node.Name, lookup.Names(holding))
 	}
 	return actions.Done, leaving.Stopped(c.stopText(), lookup.Names(rest))
 }

@@ -200,6 +200,7 @@ func (l *listing) parseWhere(where string) {
 
 func (l *listing) parseTerm(text string) term {
 	name, known := strings.CutSuffix(text, " IS NOT NULL")
+	name = name[strings.IndexByte(name, '.')+1:] // without the alias of its table
 	if c := l.table.column(name); known && c != nil {
 		return term{of: c.get, any: true}
 	}

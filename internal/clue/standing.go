@@ -25,9 +25,9 @@ var Places = []Place{Serving, Joining, Closed, Silent, Dropped, Evicted, Outside
 
 // Standing is the judge's answer to where a node stands.
 type Standing struct {
-	Place  Place
-	Reason string    // a clause, for people only
-	Since  time.Time // as far as this process has watched
+	Place  Place     `json:"place"`
+	Reason string    `json:"reason"`         // a clause, for people only
+	Since  time.Time `json:"since,omitzero"` // as far as this process has watched
 }
 
 // IsMember reports whether a Primary Component has the node.

@@ -26,7 +26,7 @@ func (m *Standings) Note(s *model.Snapshot) {
 	m.last = next
 }
 
-// StandingOf returns where a node stands. In a snapshot that no diagnosis has seen, as in a recording, it goes by the
+// StandingOf returns where a node stands. In a snapshot that no diagnosis has seen, as in an old recording, it goes by the
 // node alone.
 func StandingOf(n *model.Node) clue.Standing {
 	if n.Found.Standing.Place != "" {

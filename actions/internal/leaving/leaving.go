@@ -28,8 +28,8 @@ func Stopped(stop string, rest []string) string {
 	return stop + " " + phrase.And(rest) + " " + phrase.Agree(len(rest), "is", "are") + " still Primary."
 }
 
-// Listed says which members have not noticed yet that a node is gone.
-func Listed(name string, by []string) string {
+// StillMember says which members have not noticed yet that a node is gone.
+func StillMember(name string, by []string) string {
 	return phrase.And(by) + " still " + phrase.Agree(len(by), "lists", "list") + " " + name + " as a member."
 }
 
