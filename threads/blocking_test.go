@@ -301,7 +301,7 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 		return model.Process{ID: id, User: "app", Command: "Sleep", Time: slept * time.Second}
 	}
 	alone := func(user string, id uint64) model.Process {
-		return model.Process{ID: id, User: user, Command: "Sleep", Time: time.Minute}
+		return model.Process{ID: id, User: user, DB: "shop", Command: "Sleep", Time: time.Minute}
 	}
 	writer, flush := waiter, waiter
 	flush.Query = "FLUSH TABLES t"
@@ -316,13 +316,29 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 		"asleep too short":                  {[]model.Process{waiter, sleeper(5, 3)}, 0, 0},
 		"the only one, beside this console": {[]model.Process{waiter, sleeper(99, 22), sleeper(6, 900)}, 0, 6},
 		"an account of its own":             {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 30), alone("dba", 7)}, 0, 7},
-		"two such accounts":                 {[]model.Process{waiter, sleeper(5, 25), alone("dba", 7), alone("etl", 8)}, 0, 0},
-		"a transaction blocks no update":    {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 900)}, 6, 0},
-		"a transaction blocks a flush":      {[]model.Process{flush, sleeper(5, 25), sleeper(6, 900), alone("dba", 7)}, 6, 6},
-		"a transaction, and a global lock":  {[]model.Process{writer, sleeper(5, 25), sleeper(6, 26)}, 6, 0},
-		"a backup":                          {[]model.Process{writer, sleeper(5, 25), alone("backup", 8), alone("backup", 7), alone("dba", 9)}, 0, 7},
-		"a statement that locks":            {[]model.Process{waiter, sleeper(5, 25), {ID: 7, User: "b", Command: "Query", Query: "/* nightly */ flush tables with read lock", Time: 21 * time.Second}}, 0, 7},
-		"one that waits itself holds none":  {[]model.Process{waiter, {ID: 7, User: "b", Command: "Query", Query: "FLUSH TABLES", State: "Waiting for table flush"}}, 0, 0},
+		"a person who has only logged in": {
+			[]model.Process{waiter, sleeper(5, 25), {ID: 7, User: "alice", Command: "Sleep", Time: time.Minute}}, 0, 0,
+		},
+		"two such accounts": {
+			[]model.Process{waiter, sleeper(5, 25), alone("dba", 7), alone("etl", 8)},
+			0,
+			0,
+		},
+		"a transaction blocks no update":   {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 900)}, 6, 0},
+		"a transaction blocks a flush":     {[]model.Process{flush, sleeper(5, 25), sleeper(6, 900), alone("dba", 7)}, 6, 6},
+		"a transaction, and a global lock": {[]model.Process{writer, sleeper(5, 25), sleeper(6, 26)}, 6, 0},
+		"a backup": {[]model.Process{
+			writer, sleeper(5, 25), alone("backup", 8),
+			alone("backup", 7), alone("dba", 9),
+		}, 0, 7},
+		"a statement that locks": {[]model.Process{waiter, sleeper(5, 25), {
+			ID: 7, User: "b", Command: "Query",
+			Query: "/* nightly */ flush tables with read lock", Time: 21 * time.Second,
+		}}, 0, 7},
+		"one that waits itself holds none": {[]model.Process{
+			waiter,
+			{ID: 7, User: "b", Command: "Query", Query: "FLUSH TABLES", State: "Waiting for table flush"},
+		}, 0, 0},
 	} {
 		n := modeltest.Answering("a", model.Primary, model.StateSynced, "a")
 		n.Sample.Processes.Rows, n.Sample.Processes.Own = c.rows, []uint64{99}

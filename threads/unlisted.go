@@ -35,8 +35,8 @@ func (f *metadataFinder) unlisted(r *request, w model.LockWait) model.LockWait {
 	return w
 }
 
-// soleOpener returns the only thread that has the table of an ordinary request open, or nil. Between its statements, the
-// server shows that it has locked the table; during one, it does not.
+// soleOpener returns the only thread that has the table of an ordinary request open, or nil. Between its statements,
+// the server shows that it has locked the table; during one, it does not.
 func (f *metadataFinder) soleOpener(r *request) (sole *model.Process) {
 	if len(f.strong) > 0 || r.p.Time < f.since {
 		return nil
@@ -73,8 +73,8 @@ func (f *metadataFinder) soleCandidate() (sole *model.Process) {
 	return sole
 }
 
-// statementAhead returns the oldest running statement that a request must wait for, or nil. That needs no list of locks:
-// a statement has its tables open until it ends.
+// statementAhead returns the oldest running statement that a request must wait for, or nil. That needs no list of
+// locks: a statement has its tables open until it ends.
 func (f *metadataFinder) statementAhead(r *request) (ahead *model.Process) {
 	if !r.strong() && r.p.State != tableFlushWait {
 		return nil
@@ -134,12 +134,18 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 		sessions[p.User]++
 	}
 	sleeps := func(p *model.Process) bool { return p.Idle() && p.Time+time.Second >= waited }
-	byAccount := only(clients, func(p *model.Process) bool { return sleeps(p) && sessions[p.User] == 1 })
+	serverIsLocked := slices.ContainsFunc(rows, waitsForServerLock)
+	waitsForTable := func(p *model.Process) bool { return kindByState(p) == model.LockMetadata }
+	tableIsLocked := !serverIsLocked && slices.ContainsFunc(rows, waitsForTable)
+	byAccount := only(clients, func(p *model.Process) bool {
+		usesTables := p.DB != "" // a person who has merely logged in has chosen no schema
+		return sleeps(p) && sessions[p.User] == 1 && (usesTables || !tableIsLocked)
+	})
 	byExclusion := only(clients, func(p *model.Process) bool { return PhaseOf(p.State, false) == PhaseNone })
 	if byExclusion != nil && !sleeps(byExclusion) {
 		byExclusion = nil
 	}
-	if slices.ContainsFunc(rows, waitsForServerLock) { // taking that lock ends a transaction, so an open one is no sign
+	if serverIsLocked { // taking that lock ends a transaction, so an open one is no sign
 		flushed := only(clients, func(p *model.Process) bool { return sleeps(p) && hasFlushed(n, p) })
 		return cmp.Or(job.LockSession(n.Sample), flushed, only(clients, takesLocks), byAccount, byExclusion)
 	}

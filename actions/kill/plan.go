@@ -146,7 +146,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 	k.prepare(n)
 	k.call = cmp.Or(k.call, k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row)))
 	k.count++
-	k.endsBackup = k.endsBackup || (t.Row != nil && job.Of(n.Sample, t.Row) != nil)
+	k.endsBackup = k.endsBackup || (t.Row != nil && isOfBackup(n, t.Row))
 	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.Row)) {
 		k.committing++
 	} else {
@@ -277,4 +277,8 @@ func span(d time.Duration) string {
 		return d.Round(100 * time.Millisecond).String()
 	}
 	return phrase.Span(d)
+}
+
+func isOfBackup(n *model.Node, p *model.Process) bool {
+	return job.Of(n.Sample, p) != nil || (threads.HeldGlobally(n) && job.OfServerLock(n.Sample, p) != nil)
 }

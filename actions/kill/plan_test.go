@@ -39,7 +39,8 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Thread(1, model.Process{ID: 5, State: "Sending data"})
 				w.Thread(1, model.Process{ID: 7, State: "Waiting for table metadata lock"})
-				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, User: "dba", Command: "Sleep", Time: time.Hour})}
+				idle := model.Process{ID: 6, User: "dba", DB: "shop", Command: "Sleep", Time: time.Hour}
+				return []threads.ThreadKey{w.Thread(1, idle)}
 			},
 			kind: Connection, want: []string{"guess"},
 		},
@@ -53,8 +54,11 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, QueryID: model.N(99)})}
 			},
-			want: []string{"Kill the query of thread 7 on db1\nlevel 1", "db1: KILL QUERY ID 99 (app@10.0.0.9:4711 has been running SELECT for 5s.)", "ends with error 1317"},
-			not:  "secret",
+			want: []string{
+				"Kill the query of thread 7 on db1\nlevel 1",
+				"db1: KILL QUERY ID 99 (app@10.0.0.9:4711 has been running SELECT for 5s.)", "ends with error 1317",
+			},
+			not: "secret",
 		},
 		"MySQL has no query ids, and says so": {
 			make: func(w actiontest.World) []threads.ThreadKey {

@@ -27,14 +27,18 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 		stage actions.Stage
 		text  string
 	}{
-		"no row":                      {Connection, nil, nil, actions.Done, "gone after 1s"},
-		"no row, but its transaction": {Connection, nil, &model.Transaction{Thread: 7, Modified: 40}, actions.Verifying, "40 rows left"},
+		"no row": {Connection, nil, nil, actions.Done, "gone after 1s"},
+		"no row, but its transaction": {
+			Connection, nil, &model.Transaction{Thread: 7, Modified: 40}, actions.Verifying,
+			"40 rows left",
+		},
 		"the connection is being closed": {
 			Connection, row(func(p *model.Process) { p.Command, p.State = "Killed", "Rollback" }),
 			&model.Transaction{Thread: 7, Modified: 40}, actions.Verifying, "40 rows left",
 		},
 		"it is killed inside a procedure of another account": {
-			Connection, row(func(p *model.Process) { p.Command, p.User, p.Host = "Killed", "root", "localhost" }), nil, actions.Verifying, "accepted the KILL",
+			Connection, row(func(p *model.Process) { p.Command, p.User, p.Host = "Killed", "root", "localhost" }), nil,
+			actions.Verifying, "accepted the KILL",
 		},
 		"another client has the id": {
 			Connection, row(func(p *model.Process) { p.Host, p.Time, p.QueryID = "h:2", 0, model.N(50) }), nil, actions.Done, "gone after 1s",
@@ -42,7 +46,10 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 		"the statement goes on":  {Query, row(func(p *model.Process) { p.State = "Sending data" }), nil, actions.Verifying, "has not ended yet (Sending data)"},
 		"it is certified":        {Query, row(func(p *model.Process) { p.State = "Waiting for certification" }), nil, actions.Verifying, "the commit stands"},
 		"it waits to be written": {Connection, row(func(p *model.Process) { p.Command, p.State = "Killed", "Waiting for flow control" }), nil, actions.Verifying, "waiting for certification or commit"},
-		"the session is idle":    {Query, row(func(p *model.Process) { p.Command, p.Time = "Sleep", 0 }), nil, actions.Done, "ended after 1s. The connection stays"},
+		"the session is idle": {
+			Query, row(func(p *model.Process) { p.Command, p.Time = "Sleep", 0 }), nil, actions.Done,
+			"ended after 1s. The connection stays",
+		},
 		"the next statement runs": {
 			Query, row(func(p *model.Process) { p.QueryID, p.Time = model.N(50), 0 }), nil, actions.Done, "ended after 1s",
 		},

@@ -125,7 +125,7 @@ func (b *runningBackup) guess(v *rule.View, n *model.Node) bool {
 // likeBackupTool reports whether a session belongs to a backup while one is under way: that goes through five stages.
 func likeBackupTool(n *model.Node, p *model.Process) bool {
 	const stages = 5
-	return n.Status().BackupStatements.V%stages != 0 && job.Of(n.Sample, p) != nil
+	return n.Status().BackupStatements.V%stages != 0 && job.OfServerLock(n.Sample, p) != nil
 }
 
 // owns reports whether a lock is the backup's. A parallel dump takes it on one connection, and reads on others.

@@ -223,6 +223,8 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 					return "blocks " + phrase.Count(b.Waiters, "thread") + ", " + idleHolder(&b.Thread), e.St.Crit
 				case b.Waiters > 0:
 					return "blocks " + phrase.Count(b.Waiters, "thread") + ": " + e.Query(b.Query), e.St.Crit
+				case b.Idle() && threads.OpenTransaction(b.Node, b.ID) == nil:
+					return "idle, and may hold a lock", e.St.Warn
 				case b.Idle():
 					return "idle in a transaction: others may wait for its locks", e.St.Warn
 				case b.Query == "":

@@ -37,20 +37,20 @@ func Blame(v *rule.View, n *model.Node, lock *stall.Lock, what string) *model.Fi
 		return f
 	}
 	if cancel := step.CancelFlush(n); cancel != nil {
-		Cancel(f, n, cancel[0])
+		ProposeCancel(f, n, cancel[0])
 	} else if lock.Holder == nil {
 		offerToFind(v, n, lock, f)
 	}
 	return f
 }
 
-// Cancel proposes to end the statement in the middle of a queue. Whoever is at its head, that lets the others go on, and
-// loses no work.
-func Cancel(f *model.Finding, n *model.Node, cancel step.Step) {
+// ProposeCancel offers to end the statement in the middle of a queue. Whoever is at its head, that lets the others go
+// on, and loses no work.
+func ProposeCancel(f *model.Finding, n *model.Node, cancel step.Step) {
 	if f.Rivals != nil || f.Thread == 0 {
 		f.Rivals, f.Advice = nil, step.Harmless(findAdvice(n))
 	}
-	f.Advice = slices.Insert(slices.DeleteFunc(f.Advice, sparesWaiters), 0, cancel)
+	f.Advice = slices.Insert(slices.DeleteFunc(f.Advice, isAdviceToSpare), 0, cancel)
 	f.Action, f.Thread, f.Blame.Threads = kill.Query, cancel.Thread, nil
 	f.Title += fmt.Sprintf(", and thread %d waits in between", cancel.Thread)
 	f.Evidence = append(f.Evidence, rule.Reported(n, "waits in between", rule.DraftThread(n.Process(cancel.Thread))))
@@ -58,7 +58,7 @@ func Cancel(f *model.Finding, n *model.Node, cancel step.Step) {
 
 func blameKnown(f *model.Finding, n *model.Node, lock *stall.Lock, what string) {
 	h := lock.Holder
-	sessions := sessionsOf(n, lock, h.Thread)
+	sessions := backupOf(n, lock, h.Thread)
 	f.Title = fmt.Sprintf("%s on %s holds a lock blocking %s", name(h.ID, sessions), n.Name, what)
 	f.Evidence = []model.Evidence{rule.Reported(n, "holds the lock", describeOwner(h))}
 	f.Advice = advise(n, h, sessions)
@@ -79,7 +79,7 @@ func blameUnknown(f *model.Finding, n *model.Node, lock *stall.Lock, what string
 	if p == nil || lock.Deadlocked {
 		return
 	}
-	sessions := sessionsOf(n, lock, p)
+	sessions := backupOf(n, lock, p)
 	f.Title = fmt.Sprintf("%s on %s may hold a lock blocking %s", name(p.ID, sessions), n.Name, what)
 	f.Evidence = append(f.Evidence, rule.Reported(n, "may hold the lock", rule.DraftThread(p)))
 	if f.Rivals == nil {
@@ -91,7 +91,8 @@ func blameUnknown(f *model.Finding, n *model.Node, lock *stall.Lock, what string
 		first := "Send the clients of " + n.Name + " to another node, and have their pools disconnect."
 		f.Advice = step.Harmless(first, spareWaiters)
 	}
-	if offerKill(f, n, p.ID, sessions); f.Thread == 0 {
+	offerKill(f, n, p.ID, sessions)
+	if f.Thread == 0 {
 		return
 	}
 	const guess = "If the writers cannot wait, %s. That is a guess: the server does not list its locks."
@@ -127,8 +128,8 @@ func RestartAdvice(names string, ids ...string) []step.Step {
 	}
 }
 
-// sessionsOf returns the sessions of the backup that a holder belongs to, or nil. The holder may be nil.
-func sessionsOf(n *model.Node, lock *stall.Lock, p *model.Process) []*model.Process {
+// backupOf returns the sessions of the backup that a holder belongs to, or nil. The holder may be nil.
+func backupOf(n *model.Node, lock *stall.Lock, p *model.Process) []*model.Process {
 	switch {
 	case p == nil:
 		return nil
@@ -244,7 +245,7 @@ func advise(n *model.Node, h *threads.Owner, sessions []*model.Process) []step.S
 		{Text: fmt.Sprintf("Have the owner of thread %d on %s%s commit, "+
 			"unlock its tables or finish its backup.", h.ID, n.Name, who)},
 		step.Kill(n.ID, h.ID,
-			"If nobody answers, kill that connection: this releases its lock. A killed backup has to start over."),
+			"If nobody answers, kill that connection: this releases its lock."),
 	}
 }
 
@@ -254,7 +255,7 @@ const orderedKillAdvice = "This release runs each KILL in total order, so it pro
 const spareWaiters = "Do not kill what is waiting: " +
 	"a schema change that is killed on one node only leaves it different from the others."
 
-func sparesWaiters(s step.Step) bool { return s.Text == spareWaiters }
+func isAdviceToSpare(s step.Step) bool { return s.Text == spareWaiters }
 
 // whyUnknown says why the server does not name the holder.
 func whyUnknown(n *model.Node) []model.Evidence {

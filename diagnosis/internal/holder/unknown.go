@@ -21,8 +21,8 @@ func findAdvice(n *model.Node) string {
 		"a global read lock, LOCK TABLES or an open transaction, usually in a session that is now idle."
 }
 
-// offerToFind asks the server before a guess is acted on. Where it cannot be asked and nobody is suspected, the node can
-// still be taken out.
+// offerToFind asks the server before a guess is acted on. Where it cannot be asked and nobody is suspected, the node
+// can still be taken out.
 func offerToFind(v *rule.View, n *model.Node, lock *stall.Lock, f *model.Finding) {
 	locks, grants := n.Sample.Slow.Locks, n.Sample.Slow.Grants
 	switch {

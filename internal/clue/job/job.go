@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -18,10 +19,8 @@ func Dumps(p *model.Process) bool {
 // Of returns the sessions of the backup that a thread belongs to, the oldest connection first, or nil if nothing shows
 // one. Where a backup shares its account with the application, that is only the thread itself.
 func Of(on *model.Sample, p *model.Process) []*model.Process {
-	if mayBeTool(on, p) {
-		if peers := peersOf(on, p); isTool(on, peers) {
-			return peers
-		}
+	if peers := peersOf(on, p); isNamedForBackups(p.User) && isBackup(on, peers) {
+		return peers
 	}
 	if Dumps(p) || strings.HasPrefix(p.Query, "BACKUP STAGE") {
 		return []*model.Process{p}
@@ -29,10 +28,14 @@ func Of(on *model.Sample, p *model.Process) []*model.Process {
 	return nil
 }
 
-// OfServerLock is Of for the holder of a lock on the whole server, which a parallel dump takes for its workers.
+// OfServerLock is Of for the holder of a lock on the whole server. Only that lock shows that local sessions are those
+// of mariadb-backup, or that an idle one belongs to the workers of a parallel dump.
 func OfServerLock(on *model.Sample, holder *model.Process) []*model.Process {
-	if own := Of(on, holder); own != nil {
-		return own
+	if peers := peersOf(on, holder); mayBeBackup(on, holder) && isBackup(on, peers) && slices.Contains(peers, holder) {
+		return peers
+	}
+	if sessions := Of(on, holder); sessions != nil {
+		return sessions
 	}
 	all := slices.DeleteFunc(peersOf(on, holder), func(p *model.Process) bool { return p != holder && !Dumps(p) })
 	if len(all) < 2 {
@@ -47,16 +50,16 @@ func LockSession(on *model.Sample) (found *model.Process) {
 	for i := range on.Processes.Rows {
 		p := &on.Processes.Rows[i]
 		client := [2]string{p.User, model.WithoutPort(p.Host)}
-		if asked[client] || !(Dumps(p) || mayBeTool(on, p)) {
+		if asked[client] || !(Dumps(p) || mayBeBackup(on, p)) {
 			continue
 		}
 		asked[client] = true
-		switch own := lockSessionAmong(on, peersOf(on, p)); {
-		case own == nil:
+		switch session := lockSessionAmong(on, peersOf(on, p)); {
+		case session == nil:
 		case found != nil:
 			return nil
 		default:
-			found = own
+			found = session
 		}
 	}
 	return found
@@ -64,7 +67,7 @@ func LockSession(on *model.Sample) (found *model.Process) {
 
 // lockSessionAmong takes a tool's first connection, or the only one beside the workers of a parallel dump.
 func lockSessionAmong(on *model.Sample, peers []*model.Process) *model.Process {
-	if isTool(on, peers) {
+	if isBackup(on, peers) {
 		return peers[0]
 	}
 	rest := slices.DeleteFunc(slices.Clone(peers), Dumps)
@@ -84,21 +87,41 @@ func peersOf(on *model.Sample, p *model.Process) (peers []*model.Process) {
 		}
 	}
 	slices.SortFunc(peers, func(a, b *model.Process) int { return cmp.Compare(a.ID, b.ID) })
+	if mayBeBackup(on, p) && !isNamedForBackups(p.User) && len(peers) > sessionsOfMariaBackup {
+		return openedTogether(peers)
+	}
 	return peers
 }
 
-// isTool reports whether some peers are all a backup's: their account is named for backups, or they look like
+const sessionsOfMariaBackup = 3
+
+// openedTogether returns the longest run of sessions whose IDs are close. That leaves out the administrator who is
+// logged in on the socket beside the backup.
+func openedTogether(sessions []*model.Process) (longest []*model.Process) {
+	const widestGap = 5
+	start := 0
+	for i, p := range sessions {
+		if i > 0 && p.ID-sessions[i-1].ID > widestGap {
+			start = i
+		}
+		if run := sessions[start : i+1]; len(run) >= len(longest) {
+			longest = run
+		}
+	}
+	return longest
+}
+
+// isBackup reports whether some peers are all a backup's: their account is named for backups, or they look like
 // mariadb-backup since 10.11.8, which opens several local sessions without a schema.
-func isTool(on *model.Sample, peers []*model.Process) bool {
-	const sessionsOfMariaBackup = 3
-	isOtherWork := func(p *model.Process) bool { return !mayBeTool(on, p) || changesRows(p) }
+func isBackup(on *model.Sample, peers []*model.Process) bool {
+	isOtherWork := func(p *model.Process) bool { return !mayBeBackup(on, p) || doesOtherWork(p) }
 	if len(peers) == 0 || slices.ContainsFunc(peers, isOtherWork) {
 		return false
 	}
 	return isNamedForBackups(peers[0].User) || len(peers) >= sessionsOfMariaBackup
 }
 
-func mayBeTool(on *model.Sample, p *model.Process) bool {
+func mayBeBackup(on *model.Sample, p *model.Process) bool {
 	local := p.Host == "localhost" && p.DB == "" && p.User != on.Server.User
 	return isNamedForBackups(p.User) || (local && on.Status.BackupStatements.V > 0)
 }
@@ -108,7 +131,11 @@ func isNamedForBackups(user string) bool {
 	return strings.Contains(user, "backup") || strings.Contains(user, "dump") || strings.Contains(user, "bkp")
 }
 
-func changesRows(p *model.Process) bool {
+// doesOtherWork reports whether a session writes rows, or runs a long SELECT that is no dump's.
+func doesOtherWork(p *model.Process) bool {
 	verb, _, _ := strings.Cut(strings.ToUpper(p.Query[:min(len(p.Query), 8)]), " ")
+	if verb == "SELECT" {
+		return !Dumps(p) && p.Time >= 3*time.Second
+	}
 	return slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "REPLACE"}, verb)
 }
