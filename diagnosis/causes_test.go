@@ -53,7 +53,8 @@ func TestAReadLockIsFoundAtOnceAndIsNoTransfer(t *testing.T) {
 			applier(b, "wsrep applier committed", "", 5*time.Second)
 			c.do(i, b)
 		})
-		if f := findingOf(s, "read-lock"); f == nil || f.Thread != 42 || (f.Rivals == nil) != (c.holder != 0) || s.Transfers != nil {
+		if f := findingOf(s, "read-lock"); f == nil || f.Thread != 42 || (f.Rivals == nil) != (c.holder != 0) ||
+			s.Transfers != nil {
 			t.Errorf("%s: %+v, transfers %+v", name, f, s.Transfers)
 		}
 	}
@@ -97,7 +98,8 @@ func TestASchemaChangeThatWaitsOnItsOwnNodeIsBlamedOnTheLock(t *testing.T) {
 					if f != nil && f.Action == clue.Evict { // it is shown that the node pauses the others
 						grade = model.GradeShown
 					}
-					if f == nil || f.Thread != holder || (f.Action == "kill-connection") != (holder != 0) || f.Nodes[0] != "db2:3306" ||
+					if f == nil || f.Thread != holder || (f.Action == "kill-connection") != (holder != 0) ||
+						f.Nodes[0] != "db2:3306" ||
 						f.Grade != grade || s.Flow.Nodes[0].Holder != holder || s.Flow.Nodes[0].Reason != model.BecauseLock {
 						t.Errorf("%s, %s, %s, holder %d: %+v", rule, state, query, holder, s.Findings)
 					}

@@ -53,7 +53,8 @@ func AwaitsData(s *model.Snapshot, n *model.Node) bool {
 	saysSo := func(f model.Finding) bool {
 		return f.OwnLevel() == model.LevelNotice && (f.Rule == "transfer" || f.Rule == "silent") && (f.About == n.ID || f.About == n.Name)
 	}
-	return n.Link != model.LinkStale && (judge.ReceivesData(s, n) || (judge.IsMember(n) && slices.ContainsFunc(s.Findings, saysSo)))
+	isReported := judge.IsMember(n) && slices.ContainsFunc(s.Findings, saysSo)
+	return n.Link != model.LinkStale && (judge.ReceivesData(s, n) || isReported)
 }
 
 // Milder reports whether the verdict is worse than its leading finding counts, and so starts with the state of the nodes.

@@ -108,7 +108,8 @@ func TestTheFirstStepEndsWhatTheVerdictNames(t *testing.T) {
 		}, "no-writes", "kill-connection", []uint64{43}},
 		"a flush behind a report": {
 			readersQueue(report, session(43, "dba", metadataWait, "FLUSH TABLES items", 9)),
-			"clients-wait", "kill-query", []uint64{43},
+			"clients-wait", "kill-query",
+			[]uint64{43},
 		},
 		"a flush that has closed its table": {func(_ int, a, _, _ *model.Node) {
 			besidePool(a, report, session(50, "app", "Waiting for table flush", "SELECT * FROM items", 8))
@@ -138,11 +139,12 @@ func TestTheFirstStepEndsWhatTheVerdictNames(t *testing.T) {
 
 func TestEveryCauseOfAStallHasAStepOrAReasonForNone(t *testing.T) {
 	longRollback := rollsBack(clue.Rollback{Thread: 42, Rows: 900_000, PerSecond: 9000})
-	withStep := map[model.Cause]change{model.CauseLock: backupStalls, model.CauseRollback: stalledBy(longRollback)}
+	withStep := map[model.Cause]change{
+		model.CauseLock: backupStalls, model.CauseRollback: stalledBy(longRollback), model.CauseDiskFull: diskFills,
+	}
 	whyNone := map[model.Cause]string{
 		model.CauseVolume:       "no signal ends a sleep in the kernel",
 		model.CauseHook:         "the program is on the host, and only a person knows whether it may be ended",
-		model.CauseDiskFull:     "only a person knows which files may go",
 		model.CauseSchemaChange: "it runs on all nodes, and a kill would leave them different",
 		model.CauseKeyless:      "the write-set is committed, and all nodes must apply it",
 		model.CauseLarge:        "the write-set is committed, and all nodes must apply it",

@@ -266,7 +266,8 @@ func TestASchemaChangeOfOneNodeMayBeCancelled(t *testing.T) {
 		f := findingOf(s, "ddl-stall")
 		return f.Why + " " + strings.Join(f.Do, " ")
 	}
-	if text := does("OFF"); !strings.Contains(text, "on db2 only") || !strings.Contains(text, "Cancel the schema change") || strings.Contains(text, "Do not kill") {
+	if text := does("OFF"); !strings.Contains(text, "on db2 only") ||
+		!strings.Contains(text, "Cancel the schema change") || strings.Contains(text, "Do not kill") {
 		t.Errorf("outside of the total order: %s", text)
 	}
 	if text := does("ON"); strings.Contains(text, "Cancel") || !strings.Contains(text, "Do not kill") {

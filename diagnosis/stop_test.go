@@ -101,7 +101,7 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 		nodes       []string
 	}{
 		{name: "a schema change", facts: "9s ALTER TABLE shop.orders migrator db2 43%", do: alters, nodes: []string{"db1:3306", "db2:3306", "db3:3306"}},
-		{name: "a full disk", facts: "9s db3 188", do: diskFills, nodes: []string{"db3:3306"}},
+		{name: "a full disk", facts: "9s db3 188", do: diskFills, action: "evict", nodes: []string{"db3:3306"}},
 		{name: "a large write-set", facts: "9s 800,000 archive report db1", do: applies, nodes: []string{"db2:3306", "db3:3306"}},
 		{
 			name: "threads that the account may not see", facts: "9s",
@@ -130,7 +130,7 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 			do: func(i int, a, b, c *model.Node) {
 				diskFills(i, a, b, c)
 				modeltest.AddThreads(b, model.Process{ID: 18, User: "migrator", Host: "web1", DB: "shop", Command: "Query", State: threads.Isolated, Query: alter, Time: 2 * time.Second})
-			}, nodes: []string{"db3:3306"},
+			}, action: "evict", nodes: []string{"db3:3306"},
 		},
 		{
 			name: "a member that hangs", facts: "9s db3",
@@ -169,7 +169,11 @@ func lockedChange(i int, a, b, c *model.Node) {
 	for _, n := range []*model.Node{a, b, c} {
 		stuck(n, 3, t)
 	}
-	modeltest.AddThreads(a, model.Process{ID: 42, User: "report", Host: "web1", Command: "Sleep", Time: t + 9*time.Second}, model.Process{ID: 43, User: "app", Host: "web1", Command: "Sleep", Time: t + time.Second})
+	modeltest.AddThreads(a, model.Process{
+		ID: 42, User: "report", Host: "web1", DB: "shop", Command: "Sleep",
+		Time: t + 9*time.Second,
+	},
+		model.Process{ID: 43, User: "app", Host: "web1", Command: "Sleep", Time: t + time.Second})
 	if t == 0 {
 		return
 	}

@@ -46,6 +46,12 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	if slices.ContainsFunc(nodes, func(n *node) bool { return n.reading.StartFailure != nil }) {
 		return w.blockedStart()
 	}
+	for _, n := range nodes { // a crash recovery writes, and would wait for space
+		if m := refuseOwnDisk(n); m != nil {
+			m.Node, m.Will = n.ID, append(m.Will, checkAgain)
+			return m
+		}
+	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
 		return refuse(actions.CodeReadOnly, title, "This console is read-only, so it cannot run a server, "+

@@ -34,7 +34,10 @@ func TestAFullCrash(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{"nothing read yet", func(t fixture) { clear(t.Readings) }, "full-crash ask read: (db1 db2 db3)", []string{"may still be running"}},
+		{
+			"nothing read yet", func(t fixture) { clear(t.Readings) }, "full-crash ask read: (db1 db2 db3)",
+			[]string{"may still be running"},
+		},
 		{"one host is not read", func(t fixture) { delete(t.Readings, "db3:3306") }, "full-crash ask read: (db3)", nil},
 		{"a reading is old", func(t fixture) { t.Readings["db3:3306"].At = noon.Add(-2 * time.Minute) }, "full-crash ask read: (db3)", nil},
 		{"a reading is from before the node answered last", func(t fixture) { t.node(3).Since = noon }, "full-crash ask read: (db3)", nil},
@@ -167,7 +170,11 @@ func TestAFullCrash(t *testing.T) {
 		},
 		{"a server does not let us in", func(t fixture) { t.node(3).Failure.Kind = model.FailAccess }, "locked-out refused: rejected; db3", []string{"It may be Primary"}},
 		{"a server that runs is not declared dead", func(t fixture) { t.running(3); t.declare("db3 is dead") }, "full-crash watch: no-group (db3)", nil},
-		{"they were in a split brain", func(t fixture) { t.splitViews() }, "full-crash ask side: split-last-seen (db1 db2 db3)", []string{"cannot be compared", "give up db1,", "give up db2 and db3,"}},
+		{
+			"they were in a split brain", func(t fixture) { t.splitViews() },
+			"full-crash ask side: split-last-seen (db1 db2 db3)",
+			[]string{"cannot be compared", "give up db1,", "give up db2 and db3,"},
+		},
 		{"a side of a split brain was chosen", func(t fixture) {
 			t.splitViews()
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306", "db3:3306"}

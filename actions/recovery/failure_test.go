@@ -31,7 +31,8 @@ func TestANodeThatCannotRecoverItsPositionIsNotDead(t *testing.T) {
 	w := allCrashed()
 	r := w.read(2, -1)
 	r.StartFailure = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
-	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why", "chown", checkAgain)
+	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why",
+		"chown", checkAgain)
 }
 
 func TestAServerThatCannotStartDoesNotBlockOthers(t *testing.T) {

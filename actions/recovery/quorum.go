@@ -115,7 +115,8 @@ func quorumPositions(w *world) *steps.Move {
 		}
 	}
 	if len(list) > 0 {
-		return w.askPosition(list, "They are stopped. Before a node is made Primary, it must be known whether one of them has writes that the others lack.")
+		return w.askPosition(list, "Before a node is made Primary, it must be known whether a stopped server has "+
+			"writes that the others lack.")
 	}
 	return nil
 }

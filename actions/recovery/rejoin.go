@@ -76,6 +76,10 @@ func cutOff(w *world) *steps.Move {
 	}
 	if list := slices.DeleteFunc(w.inState(nonPrimary, outside), (*node).expelledWhileFull); len(list) > 0 {
 		n := list[0]
+		if judge.StandingOf(n.Node).Place == clue.Evicted {
+			means := "The members have evicted " + n.Name + ", and let it back in only after a restart."
+			return newRejoin(w).restart(n, steps.Move{Found: rowsOf(w.members), Means: means})
+		}
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: rowsOf(w.members),
 			Title: "Waiting for " + n.Name + " to find the Primary Component",
@@ -97,6 +101,11 @@ func (j *rejoin) reconnect(n *node, m steps.Move) *steps.Move {
 		m.Title = "Reconnect " + n.Name + " to the cluster"
 		return j.act(steps.Order{Node: n.ID, Action: opReconnect}, m)
 	}
+	return j.restart(n, m)
+}
+
+// restart stops a server that runs outside the group. A later step starts it.
+func (j *rejoin) restart(n *node, m steps.Move) *steps.Move {
 	m.Will = []string{n.Name + " is started again in the next step. A restart keeps its position, " +
 		"while a reconnect can make the server abort."}
 	switch {

@@ -38,7 +38,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	}
 	m := &steps.Move{
 		Kind: steps.Ask, Code: service.CodeStartFailed, Node: n.ID, Name: failed + ": " + a.Cause(), Question: q,
-		Title: "Fix this first: " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
+		Title: "Fix this first. " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
 		Means: prose.Join(failed+": "+a.Cause(), service.RetryRisk),
 		Will: append(cureOf(n, a), "When that is done, or if the cause has gone by itself, type "+
 			quoted(typed.Fixed)+"."),

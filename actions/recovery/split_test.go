@@ -57,7 +57,10 @@ func TestASplitBrain(t *testing.T) {
 		{"a person chooses", split(), func(fixture) {}, "split-brain ask side: concurrent-primaries (db1 db2 db3)", []string{"by SST", "how much is unknown", "load balancer"}},
 		{"what each side wrote is looked up first", split(), func(t fixture) { t.Snapshot.Looking = true }, "split-brain watch: reading-logs", nil},
 		{"without host access nothing is waited for", split(), func(t fixture) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
-		{"the other side is stopped", split(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{risk.None}},
+		{"the other side is stopped", split(), func(t fixture) {
+			t.Choices.Keep, t.Choices.Losers = "db2:3306",
+				[]string{"db3:3306"}
+		}, "split-brain act service-stop db3: given-up", []string{risk.None}},
 		{"a silent member was named", split(), func(t fixture) {
 			t.gone(1)
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}

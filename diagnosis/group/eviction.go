@@ -63,7 +63,7 @@ func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {
 		return nil
 	}
 	members := v.Select(func(o *model.Node) bool { return o.Up() && judge.IsMember(o) })
-	return &model.Finding{
+	f := &model.Finding{
 		Title: n.Name + " was dropped from the cluster, and has not noticed it yet",
 		Why: "It did not answer the group for some seconds, as in a hang. Until it notices, it says Primary, " +
 			"its readers get old data, and its writers wait.",
@@ -76,6 +76,13 @@ func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {
 			{Node: phrase.Some(lookup.Names(members)), Variable: "wsrep_incoming_addresses", Value: listing(n)},
 		},
 	}
+	if judge.StandingOf(n).Place == clue.Evicted {
+		f.Title = n.Name + " was evicted from the cluster, and has not noticed it yet"
+		f.Why = "The members keep it out. Until it notices, it says Primary, its readers get old data, " +
+			"and its writers wait."
+		f.Do = []string{"Remove the reason for the eviction. Then restart " + n.Name + " with galeratop recover."}
+	}
+	return f
 }
 
 // explainEviction adds what the members' lists of evictions say about a node outside the group. The lists hold instance

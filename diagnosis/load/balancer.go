@@ -21,7 +21,10 @@ var fullPoolRule = rule.Rule{
 	// Where the clients in the pool only wait for something else, that is the cause.
 	Causes: rule.Causes{
 		Group: []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill"},
-		Local: []string{"idle-transaction", "read-lock", "disk-full", "certification-hung", "zombie", "clients-wait", "rollback"},
+		Local: []string{
+			"idle-transaction", "read-lock", "disk-full", "certification-hung", "zombie", "clients-wait",
+			"rollback",
+		},
 	},
 }
 

@@ -358,8 +358,9 @@ func lagging(v *rule.View) []model.Finding {
 			words += v.Bottleneck(n).Clause()
 		}
 		out = append(out, model.Finding{
-			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: c.Action, Thread: c.Thread, Cause: c.Cause, Rivals: c.Rivals,
-			Title: fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
+			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: c.Action, Thread: c.Thread, Cause: c.Cause,
+			Rivals: c.Rivals,
+			Title:  fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
 			Why: "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses " +
 				"every writer. " + c.Why,
 			Advice: append(step.Harmless("Send no reads that need fresh data to "+n.Name+" until its queue is short."),

@@ -36,12 +36,7 @@ func undisturbed(v *rule.View, n *model.Node) bool {
 	if evs != "" && !strings.EqualFold(evs, "OPERATIONAL") {
 		return false
 	}
-	for _, o := range v.Nodes {
-		if judge.IsUnreadMember(o) {
-			return false
-		}
-	}
-	return v.Settled(5)
+	return !slices.ContainsFunc(v.Nodes, judge.IsUnreadMember) && v.Settled(5)
 }
 
 // certificationHung finds nodes whose clients all wait for certification while

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
@@ -36,7 +38,7 @@ func describe(v *rule.View, all ...*stall.Stall) *model.Finding {
 	case model.CauseVolume, model.CauseHook:
 		return hostCause(alike)
 	case model.CauseDiskFull:
-		return diskCause(first.Node, first.Threads)
+		return diskCause(v, first.Node, first.Threads)
 	case model.CauseRollback:
 		return rollbackCause(v, first)
 	case model.CauseLock:
@@ -79,10 +81,11 @@ func describeSign(v *rule.View, s *stall.Stall) *model.Finding {
 	}
 }
 
-func diskCause(n *model.Node, threads []*model.Process) *model.Finding {
+func diskCause(v *rule.View, n *model.Node, threads []*model.Process) *model.Finding {
 	c := &model.Finding{
 		Cause: model.CauseDiskFull, Title: "the disk of " + n.Name + " is full", Nodes: []string{n.ID},
-		Why: "Its threads wait for space, appliers included, and once its receive queue is full, flow control pauses every writer in the group.",
+		Why: "Its threads wait for space, appliers included, and once its receive queue is full, flow control pauses " +
+			"every writer in the group.",
 		Advice: []step.Step{
 			step.Local(step.On(model.EffectRemove,
 				"Free some MB on "+n.Name+" outside the server first: old logs, temporary files, "+
@@ -95,7 +98,14 @@ func diskCause(n *model.Node, threads []*model.Process) *model.Finding {
 					"The server itself may end only once there is space.", n.ID),
 		},
 	}
-	_, logs := space.Trace(n, n.Found.Largest)
+	largest := n.Found.Largest
+	for _, l := range n.Found.Limits { // the logs may have a volume of their own
+		largest = cmp.Or(l.Largest, largest)
+	}
+	files, logs := space.Trace(n, largest)
+	if largest != "" {
+		c.Evidence = files
+	}
 	c.Advice = append(step.Harmless(logs...), c.Advice...)
 	for _, p := range threads[:min(len(threads), 3)] {
 		c.Evidence = append(c.Evidence, rule.Reported(n, "waiting for space", rule.DraftThread(p)))
@@ -103,6 +113,9 @@ func diskCause(n *model.Node, threads []*model.Process) *model.Finding {
 	c.Evidence = append(c.Evidence, diskEvidence(n)...)
 	if d := fullest(n); d != nil {
 		c.Title = fmt.Sprintf("the disk of %s is full, %s left for %s", n.Name, phrase.Bytes(d.Available), d.Holds)
+	}
+	if stalls.Pauses(v, n, stalls.Standstill) { // the advice has the price already
+		c.Action = clue.Evict
 	}
 	return c
 }

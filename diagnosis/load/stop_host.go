@@ -54,7 +54,8 @@ func programWait(n *model.Node, w model.HostWait, guess bool) *model.Finding {
 	c := &model.Finding{
 		Cause: model.CauseHook, Nodes: []string{n.ID},
 		Title: fmt.Sprintf("%s waits for its wsrep_notify_cmd, process %d", n.Name, w.Process),
-		Why:   "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing until that has ended.",
+		Why: "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing " +
+			"until that has ended.",
 		Advice: []step.Step{
 			{Text: fmt.Sprintf("On the host of %s, "+
 				"see with ps what process %d and its children wait for.", n.Name, w.Process)},

@@ -52,7 +52,8 @@ func heldUp(s *stall.Stall) bool {
 func writeSetCause(v *rule.View, all []*stall.Stall) *model.Finding {
 	c := &model.Finding{
 		Cause: model.CauseLarge,
-		Why:   "On commit, the whole transaction is sent as one write-set. Each node applies it with a single thread, and nothing behind it commits until it is done.",
+		Why: "On commit, the whole transaction is sent as one write-set. Each node applies it with a single thread, " +
+			"and nothing behind it commits until it is done.",
 		Advice: step.Harmless(
 			"Wait: it can no longer be killed, and will finish on its own.",
 			"Find the job behind it and have it commit every few thousand rows, or turn on streaming replication for its session.",
@@ -85,8 +86,12 @@ func writeSetCause(v *rule.View, all []*stall.Stall) *model.Finding {
 	}
 	if most < stall.LargeRows { // its size does not explain the time
 		n := v.Node(c.Nodes[0])
-		c.Cause, c.Why, c.Advice = model.CauseUndecided, "It has been busy with one small write-set for long.", standingAdvice(n)
-		c.Rivals = append(standingRivals(n), model.Rival{Cause: "each row takes long", Check: "the count of rows in the evidence grows"})
+		c.Cause, c.Why, c.Advice = model.CauseUndecided, "It has been busy with one small write-set for long.",
+			standingAdvice(n)
+		c.Rivals = append(standingRivals(n), model.Rival{
+			Cause: "each row takes long",
+			Check: "the count of rows in the evidence grows",
+		})
 	}
 	c.Title = "a write-set of " + formatRows(most)
 	if table := threads.ChangedTable(query); table != "" {

@@ -35,7 +35,7 @@ func lockCause(v *rule.View, n *model.Node, lock *stall.Lock) *model.Finding {
 // offerCancel is for a schema change that runs on one server only.
 func offerCancel(f *model.Finding, n *model.Node, ddl *model.Process) {
 	const text = "Cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
-	holder.Cancel(f, n, step.Local(step.Kill(n.ID, ddl.ID, text)))
+	holder.ProposeCancel(f, n, step.Local(step.Kill(n.ID, ddl.ID, text)))
 }
 
 // lockedDonor blames the lock that an SST takes on its donor.

@@ -27,7 +27,7 @@ func (p *Past) updateLeaves(s *model.Snapshot) {
 		l, isMember := &p.Node(n.ID).leave, judge.Locate(s, n).IsMember()
 		if l.listed && !isMember {
 			l.stopped = time.Time{}
-			if l.joined && witnessed && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
+			if l.joined && witnessed && !hangs(n) && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
 				l.stopped, l.stops = s.At, append(l.stops, s.At)
 			}
 		}
@@ -38,4 +38,9 @@ func (p *Past) updateLeaves(s *model.Snapshot) {
 		l.stops = slices.DeleteFunc(l.stops, func(t time.Time) bool { return s.At.Sub(t) > FlapSpan })
 		n.Found.Stopped, n.Found.Stops = l.stopped, len(l.stops)
 	}
+}
+
+// hangs reports whether a node has its port open and does not answer. A server that stops in order closes it first.
+func hangs(n *model.Node) bool {
+	return n.Link == model.LinkStale || (n.Failure != nil && n.Failure.Kind == model.FailTimeout)
 }

@@ -58,8 +58,8 @@ func Decline(f *model.Finding, helps string) {
 }
 
 // IsCostly reports whether the statements that keep a node's cores busy are at fault, and not just their number: they
-// scan tables or long ranges, or one would be slow even with a core of its own. longest is the time that one was seen to run.
-// Without the counters of rows, nothing proves them cheap.
+// scan tables or long ranges, or one would be slow even with a core of its own. longest is the time that one was seen
+// to run. Without the counters of rows, nothing proves them cheap.
 func IsCostly(n *model.Node, longest time.Duration, working float64) bool {
 	const slow, leastScanned = 200 * time.Millisecond, 20_000 // rows a second; monitors scan fewer
 	if u := n.Usage(); !u.RowsScanned.Known || u.RowsScanned.V >= max(u.RowsRead.V/2, leastScanned) {

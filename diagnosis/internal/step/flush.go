@@ -13,7 +13,8 @@ var globalLock = regexp.MustCompile(`(?i)^FLUSH (\w+ |/\*.*?\*/ )?TABLES? WITH R
 // CancelFlush returns the advice to kill a FLUSH or a request for a lock, if that waits and others queue behind it.
 // One that waits for a table flush has closed tables already, and its kill would free nobody.
 func CancelFlush(n *model.Node) []Step {
-	const text = "Kill the query of thread %d on %s: it waits for %s, and others queue behind it. Nothing is rolled back%s."
+	const text = "Kill the query of thread %d on %s: it waits for %s, and others queue behind it. " +
+		"Nothing is rolled back%s."
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
 		forServer := p.State == "Waiting for backup lock" || p.State == "Waiting for global read lock"
