@@ -114,7 +114,9 @@ linters:
           list-mode: lax
           files: ["**/internal/judge/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/clue$
             - github.com/galeratop/galeratop/internal/lists
+            - github.com/galeratop/galeratop/internal/lookup
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -135,6 +137,7 @@ linters:
             - github.com/galeratop/galeratop/internal/clue$
             - github.com/galeratop/galeratop/internal/clue/culprit
             - github.com/galeratop/galeratop/internal/clue/headroom
+            - github.com/galeratop/galeratop/internal/clue/job
             - github.com/galeratop/galeratop/internal/clue/progress
             - github.com/galeratop/galeratop/internal/logs/errorlog/repair
             - github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin

@@ -132,6 +132,7 @@ func statementsOf(f model.Flavour) map[string]string {
 
 // mayBeEmpty lists statements that return no rows on a healthy cluster.
 var mayBeEmpty = map[string]bool{
+	"table handles": true, "sessions that have flushed": true, // the simulator lists its metadata locks
 	"transactions": true, "access": true, "row locks": true, "row waits": true, "replication sources": true, "replication threads": true, "replication workers": true,
 	"commit times": true, "oldest binary log": true,
 	"newest binary log": true, "heartbeat tables": true, "registered replicas": true,

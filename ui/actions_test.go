@@ -135,8 +135,10 @@ func TestARunOfAnActionLooksAsItDid(t *testing.T) {
 
 func TestAnActionIsRunAfterTheNodesNameWasTyped(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		s.Press("a").Has("Actions on db2").Press("Enter", "Tab").Has("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
-		s.Press("db1", "Enter").Has(`"db1" is not "db2", so nothing was run`, "Type db2 and Enter").Press("y", "Enter").Has(`"y" is not "db2"`)
+		s.Press("a").Has("Actions on db2").Press("Enter", "Tab").
+			Has("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
+		s.Press("db1", "Enter").Has(`"db1" is not "db2", so nothing was run`, "Type db2 and Enter").Press("y", "Enter").
+			Has(`"y" is not "db2"`)
 		if len(r.plans) > 0 {
 			t.Fatalf("ran %v", r.ran())
 		}
@@ -149,7 +151,8 @@ func TestAnActionIsRunAfterTheNodesNameWasTyped(t *testing.T) {
 
 func TestEscGoesFromThePlanToTheMenuToThePane(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
-		s.Press("a", "limit", "Enter").Has("gcs.fc_limit on db2: a whole number from 1 to 1000000, now 64").Press("128", "Enter", "Tab").Has("gcs.fc_limit=128", "Type db2")
+		s.Press("a", "limit", "Enter").Has("gcs.fc_limit on db2: a whole number from 1 to 1000000, now 64").
+			Press("128", "Enter", "Tab").Has("gcs.fc_limit=128", "Type db2")
 		s.Press("Esc").Has("New value:").Press("Esc").Has("Actions on db2", "limit").Press("Esc").Has("Desync").Press("Esc").Has("Running for 1s")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
@@ -203,7 +206,8 @@ func TestAChangeUnderAnOpenPlanIsReportedAndBlocksIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			withActions(t, settledCluster().on("db2", 5, c.change), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
-				s.Press("a", "Enter").Has("Type db2").Press("db").Tick(3).Has(c.said...).Lacks("Type db2").Press("2").Lacks("── Running  ")
+				s.Press("a", "Enter").Has("Type db2").Press("db").Tick(3).Has(c.said...).Lacks("Type db2").Press("2").
+					Lacks("── Running  ")
 				if len(r.plans) > 0 {
 					t.Errorf("ran %v", r.ran())
 				}
@@ -220,7 +224,8 @@ func TestAPlanThatWasRefusedCanBeRunOnceItMay(t *testing.T) {
 	})
 	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a", "Enter").Has("REFUSED: wsrep_desync of db2 has not been read").Tick(3)
-		s.Has("now true: the current wsrep_desync is known: it is OFF", "Type db2 and Enter").Press("db2", "Enter").Has("── Running  ")
+		s.Has("now true: the current wsrep_desync is known: it is OFF", "Type db2 and Enter").Press("db2", "Enter").
+			Has("── Running  ")
 		if got := r.ran(); !slices.Equal(got, []string{"db2: SET GLOBAL wsrep_desync = ON"}) {
 			t.Errorf("ran %q", got)
 		}
@@ -259,7 +264,8 @@ func TestTheMenuFollowsTheClusterAndKeepsItsCursor(t *testing.T) {
 
 func TestTheCommandPaletteDoesAnActionOnANodeByItsName(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, r *fakeRunner) {
-		s.Press("4", ":", "desync db3").Has("desync db3: lets it fall behind").Press("Enter").Has("Desync db3", "Type db3").Press("db3", "Enter").Has("── Running  ")
+		s.Press("4", ":", "desync db3").Has("desync db3: lets it fall behind").Press("Enter").Has("Desync db3", "Type db3").
+			Press("db3", "Enter").Has("── Running  ")
 		if got := r.ran(); !slices.Equal(got, []string{"db3: SET GLOBAL wsrep_desync = ON"}) {
 			t.Errorf("ran %q", got)
 		}
@@ -318,8 +324,10 @@ func TestAWaivedCheckStillNeedsConfirmation(t *testing.T) {
 	withActions(t, quorumLostAndOneDown(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		s.Press("a", "primary", "Enter").
 			Has("REFUSED: db3 does not answer", "Only you can know this.", "Type db3 is dead and Enter to declare it")
-		s.Press("y", "Enter").Has(`"y" is not "db3 is dead", so nothing was declared`).Tick(1).Press("shop-prod", "Enter").Has("nothing was declared").Tick(1)
-		if s.Press("db3 is dead", "Enter").Has("declared ", "Type shop-prod and Enter to run this").Lacks("REFUSED"); len(r.plans) > 0 {
+		s.Press("y", "Enter").Has(`"y" is not "db3 is dead", so nothing was declared`).Tick(1).Press("shop-prod", "Enter").
+			Has("nothing was declared").Tick(1)
+		if s.Press("db3 is dead", "Enter").Has("declared ", "Type shop-prod and Enter to run this").
+			Lacks("REFUSED"); len(r.plans) > 0 {
 			t.Fatal("a declaration ran the plan")
 		}
 		s.Tick(2).Has("declared ", "Type shop-prod and Enter to run this").Press("shop-prod", "Enter").Has("── Running  ")
@@ -371,7 +379,8 @@ func TestTheExplanationOpensThePlanThatSetsItRight(t *testing.T) {
 		w := withFinding(desynced(0), model.Finding{Action: "resync", About: "db2", Nodes: []string{"db2"}}, 99)
 		withActions(t, w, console.Options{}, size[0], size[1], func(s *screen, r *fakeRunner) {
 			s.Press("v").Has("a  resync db2: shows the plan and asks first").Row(-1).Has("a resync db2")
-			s.Press("a").Has("Resync db2: back into flow control", "Run this?").Press("n").Has("What to do").Press("a", "y").Has("── Running  ")
+			s.Press("a").Has("Resync db2: back into flow control", "Run this?").Press("n").Has("What to do").Press("a", "y").
+				Has("── Running  ")
 			if got := r.ran(); !slices.Equal(got, []string{"db2: SET GLOBAL wsrep_desync = OFF"}) {
 				t.Errorf("ran %q", got)
 			}

@@ -251,7 +251,8 @@ func TestAnInvalidValueIsRejectedAtThePrompt(t *testing.T) {
 	r := &fakeRunner{}
 	watch(t, drifted(3), console.Options{FakeRunner: r}, 120, 30, func(s *screen) {
 		s.onSetting("max_c").Press("C", "m", "a", "n", "y", "Enter").Has(`max_connections is a number, now 2000; "many" is not`)
-		s.Press("Esc").Tick(1).Press("C", "9", "9", "Enter", "Tab").Has("Set max_connections to 99", "SET GLOBAL max_connections = 99", "Type shop-prod and Enter")
+		s.Press("Esc").Tick(1).Press("C", "9", "9", "Enter", "Tab").
+			Has("Set max_connections to 99", "SET GLOBAL max_connections = 99", "Type shop-prod and Enter")
 		s.Press("Esc", "Esc")
 		if len(r.plans) != 0 {
 			t.Error("something was run")

@@ -218,7 +218,8 @@ func TestOnlyYRunsAPlanAndEverythingElseLeavesTheClusterAsItIs(t *testing.T) {
 		})
 	}
 	withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
-		s.Press("!", "Down", "PgDn", "End", "Home", "Tab", "Enter").Has("Run this?", "KILL QUERY ID 7").Press("y").Has("── Running  ", "KILL QUERY ID 7")
+		s.Press("!", "Down", "PgDn", "End", "Home", "Tab", "Enter").Has("Run this?", "KILL QUERY ID 7").Press("y").
+			Has("── Running  ", "KILL QUERY ID 7")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL QUERY ID 7"}) {
 			t.Errorf("ran %q", got)
 		}

@@ -161,7 +161,8 @@ func TestAProtectedThreadCannotBeChosen(t *testing.T) {
 func TestAThreadThatEndsUnderTheDialogIsNotKilled(t *testing.T) {
 	w := steady().on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows = nil })
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("x").Has("Run this?").Tick(2).Has("thread 1000 on db1", "its connection has", "REFUSED", "Kill the query of thread 1000").Lacks("Run this?")
+		toQueries(s).Press("x").Has("Run this?").Tick(2).
+			Has("thread 1000 on db1", "its connection has", "REFUSED", "Kill the query of thread 1000").Lacks("Run this?")
 		s.Golden("kill-gone-80x24", false).Press("y").Notice().Has("not run")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())

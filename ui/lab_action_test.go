@@ -66,11 +66,13 @@ func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 
 func weighsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("2", "Home", "Right", "a", "weight", "Enter").shows("pc.weight on db2: a whole number from 0 to 255, now 1").Press("3", "Enter")
-	s.shows("Afterwards, the total weight is 5", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight is 5")
+	s.shows("Afterwards, the total weight is 5", "Type db2 and Enter").Press("db2", "Enter").
+		shows("Finished", "1 done", "total weight is 5")
 	if options := labSetting(t, c.Node(2), "wsrep_provider_options"); !strings.Contains(options, "pc.weight = 3") {
 		t.Errorf("the server has %s", options)
 	}
-	s.Press("u").shows("Set pc.weight of db2 to 1", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight is 3")
+	s.Press("u").shows("Set pc.weight of db2 to 1", "Type db2 and Enter").Press("db2", "Enter").
+		shows("Finished", "1 done", "total weight is 3")
 	s.Press("Esc")
 }
 
@@ -81,7 +83,8 @@ func refusesBootstrap(_ *testing.T, _ *lab.Cluster, s *labScreen) {
 }
 
 func stopsOne(t *testing.T, c *lab.Cluster, s *labScreen) {
-	s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "a single crash can then cost quorum", "Type db3 and Enter")
+	s.Press("2", "End", "a", "cleanly", "Enter").
+		shows("Stop the server of db3", "a single crash can then cost quorum", "Type db3 and Enter")
 	s.Press("db3", "Enter").shows("Finished", "1 done", "db1 and db2 are still Primary")
 	for _, n := range []int{1, 2} {
 		var name, size string

@@ -299,8 +299,10 @@ func TestThePromptIsAlwaysInSight(t *testing.T) {
 		says string
 	}{
 		"read": {readMove(), "Enter: read now"}, "position": {positionMove(), "y runs it"}, "words": {wordsMove(), "Type db3 is dead and Enter:"},
-		"side": {sideMove(), "Type the name of a node of the side to keep"}, "act": {actMove(), "── Confirm"}, "watch": {watchMove(), "Watching for "},
-		"done": {doneMove(), "Nothing left to do"}, "refused": {refusedMove(), "Enter looks again"}, "hand": {handMove(), "y copies the command for db1"},
+		"side": {sideMove(), "Type the name of a node of the side to keep"}, "act": {actMove(), "── Confirm"},
+		"watch": {watchMove(), "Watching for "},
+		"done":  {doneMove(), "Nothing left to do"}, "refused": {refusedMove(), "Enter looks again"},
+		"hand": {handMove(), "y copies the command for db1"},
 	} {
 		for _, size := range [][2]int{{160, 50}, {120, 30}, {80, 24}, {60, 16}} {
 			t.Run(fmt.Sprintf("%s %dx%d", name, size[0], size[1]), func(t *testing.T) {
@@ -392,7 +394,8 @@ func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 		g.wants(t)
 		s.Tick(1).Press("shop-prod", "Enter").Has("── Running  ", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
-		s.Press("Esc").Has("A step is running. Enter shows it").Tick(2).Has("A step is running").Press("Enter").Has("── Running  ")
+		s.Press("Esc").Has("A step is running. Enter shows it").Tick(2).Has("A step is running").Press("Enter").
+			Has("── Running  ")
 		g.run.news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "Primary and Synced"}
 		close(g.run.news)
 		s.settle().Has("is being checked", "1  Bootstrap the cluster from db2", "Primary and Synced")
@@ -435,7 +438,8 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 		g.set(positionMove())
 		s.Tick(1).Lacks("Type shop-prod").
 			Has("The next step has changed. It was: Bootstrap the cluster from db2", "Enter continues with this step")
-		s.Press("d", "y", "y").Has("Enter continues with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
+		s.Press("d", "y", "y").Has("Enter continues with this step").Press("Enter").Has("y runs it").
+			Lacks("The next step has changed")
 		g.wants(t)
 	})
 	// The same key copies a command here, and runs servers there.
@@ -449,7 +453,8 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod")
 		g.set(wordsMove())
-		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter continues with this step").Press("Enter").Has("Type db3 is dead")
+		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter continues with this step").Press("Enter").
+			Has("Type db3 is dead")
 		g.wants(t)
 	})
 }

@@ -37,7 +37,8 @@ func TestASimulatedNodeIsDesyncedAndTakenBackFromTheKeyboard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		s.Press("Down", "Down", "a").shows("Actions on db2", "Desync                    OFF").Press("Enter")
-		s.shows("Type db2 and Enter").Press("Tab").shows("SET GLOBAL wsrep_desync = ON").Press("db1", "Enter").shows(`"db1" is not "db2", so nothing was run`)
+		s.shows("Type db2 and Enter").Press("Tab").shows("SET GLOBAL wsrep_desync = ON").Press("db1", "Enter").
+			shows(`"db1" is not "db2", so nothing was run`)
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
 		s.Press("db2", "Enter").shows("Finished", "1 done", "no longer takes part in flow control", "u undo")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
@@ -54,7 +55,8 @@ func TestASimulatedNodeIsDrainedAndOpenedAgainFromTheKeyboard(t *testing.T) {
 		s.Press(":", "drain db2", "Enter", "Tab").shows("wsrep_desync = ON", "Type db2 and Enter").Press("db2", "Enter")
 		s.shows("Finished", "1 done", "wants no clients")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
-		s.Press("u").shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "takes clients again").Press("Esc")
+		s.Press("u").shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "takes clients again").
+			Press("Esc")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
 		// So earlier releases drained a node.
 		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_reject_queries=ALL"}))
@@ -71,8 +73,10 @@ func TestSettingsOfASimulatedNodeAreTypedAndUndone(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
 		s.Press("3", "End", "a").shows("Actions on db3").Press("weight", "Enter").shows("pc.weight on db3: a whole number from 0 to 255, now 1")
 		s.Press("300", "Enter").shows(`"300" is not valid for pc.weight`).Press("Backspace", "Backspace", "Backspace", "3", "Enter")
-		s.shows("Set pc.weight of db3 to 3", "Afterwards, the total weight is 5", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 5")
-		s.Press("u").shows("Set pc.weight of db3 to 1", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 3")
+		s.shows("Set pc.weight of db3 to 3", "Afterwards, the total weight is 5", "Type db3 and Enter").
+			Press("db3", "Enter").shows("Finished", "1 done", "total weight is 5")
+		s.Press("u").shows("Set pc.weight of db3 to 1", "Type db3 and Enter").Press("db3", "Enter").
+			shows("Finished", "1 done", "total weight is 3")
 		s.Press("Esc", "a", "limit", "Enter").shows("gcs.fc_limit on db3: a whole number from 1 to 1000000, now 16").Press("64", "Enter").shows("differs from db1 and db2", "Type db3").Press("db3", "Enter")
 		s.shows("Finished", "gcs.fc_limit is 64, and was 16")
 	})
@@ -82,9 +86,11 @@ func TestASimulatedNodeIsStoppedFromTheKeyboardAndTheLastOnesAreNot(t *testing.T
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
-		s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "The rest stays Primary", "Type db3 and Enter")
+		s.Press("2", "End", "a", "cleanly", "Enter").
+			shows("Stop the server of db3", "The rest stays Primary", "Type db3 and Enter")
 		s.Press("db3", "Enter").shows("Finished", "1 done", "db1 and db2 are still Primary")
-		s.Press("Esc", "Home", "a", "cleanly", "Enter").shows("Stop the server of db1", "Type db1 and Enter").Press("db1", "Enter").shows("Finished", "1 done", "db2 is still Primary")
+		s.Press("Esc", "Home", "a", "cleanly", "Enter").shows("Stop the server of db1", "Type db1 and Enter").
+			Press("db1", "Enter").shows("Finished", "1 done", "db2 is still Primary")
 		s.Press("Esc", "Down", "a", "cleanly").shows("Refused now").Press("Enter").
 			shows("REFUSED", "db2 is the only node left").Press("Esc", "Esc", "Esc")
 	})
@@ -162,7 +168,8 @@ func TestASettingOfSimulatedNodesIsChangedFromTheKeyboardAndUndone(t *testing.T)
 		s.Press("Esc", "/", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace",
 			"fc_limit", "Enter").shows("gcs.fc_limit").Press("c").shows("gcs.fc_limit: on which node?").Press("Down", "Enter")
 		s.shows("gcs.fc_limit on db2", "must be equal on all nodes").Press("64", "Enter").shows("only db2", "db1 has 16 and db3")
-		s.Press("only db2", "Enter").shows("Type db2 and Enter").Press("db2", "Enter").shows("Finished", "gcs.fc_limit is 64, and was 16", "wsrep_provider_options = gcs.fc_limit=64")
+		s.Press("only db2", "Enter").shows("Type db2 and Enter").Press("db2", "Enter").
+			shows("Finished", "gcs.fc_limit is 64, and was 16", "wsrep_provider_options = gcs.fc_limit=64")
 		s.Press("Esc", "m").shows("Changed since the console started")
 	})
 }

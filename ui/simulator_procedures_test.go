@@ -57,7 +57,10 @@ var prompts = []struct {
 }{
 	{regexp.MustCompile(`Type (.+) and Enter to run this`), func(_ *rescuer, m []string) []string { return []string{m[1], "Enter"} }},
 	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walkthrough resumes by itself
-	{regexp.MustCompile(`Enter(: read now| continues with this)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
+	{
+		regexp.MustCompile(`Enter(: read now| continues with this)`),
+		func(*rescuer, []string) []string { return []string{"Enter"} },
+	},
 	{regexp.MustCompile(`y runs it`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
 	{regexp.MustCompile(`Type now and Enter`), func(*rescuer, []string) []string { return []string{"now", "Enter"} }},
@@ -223,7 +226,8 @@ func TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard(t *testing.
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{ShortWaits: true})
-		s.Press(":", "rolling restart", "Enter").shows("3 servers", "one after the other", "is drained", "Type shop-prod and Enter")
+		s.Press(":", "rolling restart", "Enter").
+			shows("3 servers", "one after the other", "is drained", "Type shop-prod and Enter")
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done", "done, by IST").close()
 		well := func(string, []string) error { return nil }
 		s = onHostsAgain(t, s.audit, sim.Addresses()[:1], sim.Driver, hostsOf(sim, well), shortWaits())

@@ -35,8 +35,9 @@ func checkStandings(t *testing.T, e *console.Env) {
 		for who, disagrees := range map[string]bool{
 			"the verdict": isOut && s.Headline.Level == model.LevelOK && !n.Defunct(),
 			"the card":    strings.HasPrefix(card.Word, "Synced") && (isOut || standing.Place == clue.Silent),
-			"the metrics": !hasMetric(n, fmt.Sprintf("standing=%q", standing.Place)) || (isOut && hasMetric(n, `state="synced"`)),
-			"recover":     isOut && n.Up() && recovery.Next(&recovery.Evidence{Snapshot: s}).Kind == steps.Done,
+			"the metrics": !hasMetric(n, fmt.Sprintf("standing=%q", standing.Place)) ||
+				(isOut && hasMetric(n, `state="synced"`)),
+			"recover": isOut && n.Up() && recovery.Next(&recovery.Evidence{Snapshot: s}).Kind == steps.Done,
 		} {
 			if disagrees {
 				t.Errorf("%s is %s, and %s says otherwise: %q, %q", n.Name, standing.Place, who, card.Word, s.Headline.Text)

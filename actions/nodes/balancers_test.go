@@ -203,7 +203,8 @@ func TestADrainThatIsUndoneBehindOurBackClosesNoServer(t *testing.T) {
 		p := ready(c.Console, "db1", "drain-kill", "")
 		time.AfterFunc(4*time.Second, func() { _ = c.sim.Do(demo.Action{Do: demo.Reload, Text: "lb1"}) })
 		result, _ := c.RunPlan(p)
-		if result.Stage != actions.Wrong || result.Steps[2].Stage != actions.Stopped || !strings.Contains(result.Text, "lb2 sends no clients") {
+		if result.Stage != actions.Wrong || result.Steps[2].Stage != actions.Stopped ||
+			!strings.Contains(result.Text, "lb2 sends no clients") {
 			t.Errorf("%+v", result)
 		}
 	})
@@ -213,7 +214,8 @@ func TestADrainThatFailsHalfWaySaysWhereTheNodeIsOut(t *testing.T) {
 	behindSimulated(t, func(t *testing.T, c balancedConsole) {
 		c.meddle(2, func(balancer.Change) error { return errors.New("permission denied") })
 		p := ready(c.Console, "db1", "drain", "")
-		if result, _ := c.RunPlan(p); result.Stage != actions.Wrong || !strings.Contains(result.Text, "lb1 sends no clients to db1. lb2 sends clients") {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Wrong ||
+			!strings.Contains(result.Text, "lb1 sends no clients to db1. lb2 sends clients") {
 			t.Fatalf("%+v", result)
 		}
 		if mustUndo(c.Console, p); c.held() != "" {

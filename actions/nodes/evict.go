@@ -58,7 +58,7 @@ var evictRows = []*nodeRow{
 		verifyTimeout: 30 * time.Second, rereadAll: true,
 	},
 	{
-		id: clue.Unevict, name: "Forget evictions", title: "Forget all evictions, including those of {node}",
+		id: clue.Unevict, name: "Forget evictions", title: "Have {node} and the other members forget all evictions",
 		does:  effect.Adjusts,
 		about: "lets evicted servers back in under their old IDs", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: evictors}},

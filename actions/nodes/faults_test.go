@@ -220,7 +220,9 @@ func TestAConsoleThatIsKilledInTheMiddleLeavesWhatItHasBegun(t *testing.T) {
 				t.Errorf("while statement %d is on its way the log has %q", i, got)
 			}
 		}
-		if planned := logs[0][0].Plan.Steps; len(planned) != 2 || planned[1].Text != "SET GLOBAL pxc_maint_mode = DISABLED" || planned[1].About != "pxc_maint_mode is MAINTENANCE now." {
+		if planned := logs[0][0].Plan.Steps; len(planned) != 2 ||
+			planned[1].Text != "SET GLOBAL pxc_maint_mode = DISABLED" ||
+			planned[1].About != "pxc_maint_mode is MAINTENANCE now." {
 			t.Errorf("%+v", planned)
 		}
 	})

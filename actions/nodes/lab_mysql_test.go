@@ -111,7 +111,9 @@ func (m *mysqlTrio) skips() {
 func (m *mysqlTrio) stops() {
 	from := " from " + m.source.Address
 	for _, a := range []struct{ id, value, text string }{
-		{"stop-replication", "", "stopped at GTID "}, {"stop-link", "applying" + from, "applies is stopped"}, {"stop-link", "receiving" + from, "is stopped, and"},
+		{"stop-replication", "", "stopped at GTID "},
+		{"stop-link", "applying" + from, "applies is stopped"},
+		{"stop-link", "receiving" + from, "is stopped, and"},
 	} {
 		p := mustRun(m.console, m.replica.Address, a.id, a.value, a.text)
 		m.do(m.source, "UPDATE shop.t SET v = v + 1")

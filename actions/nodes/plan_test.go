@@ -27,9 +27,18 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		effect    string
 		undo      string
 	}{
-		{"desync", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "fall behind without limit", "SET GLOBAL wsrep_desync = OFF"},
-		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "becomes Synced", "SET GLOBAL wsrep_desync = ON"},
-		{"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "keeps sending clients", "wsrep_desync = OFF"},
+		{
+			"desync", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "fall behind without limit",
+			"SET GLOBAL wsrep_desync = OFF",
+		},
+		{
+			"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, actions.LevelYes,
+			"db1: SET GLOBAL wsrep_desync = OFF", "becomes Synced", "SET GLOBAL wsrep_desync = ON",
+		},
+		{
+			"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "keeps sending clients",
+			"wsrep_desync = OFF",
+		},
 		{"drain", "", mysql, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "clustercheck", "Undrain"},
 		{
 			"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE",
@@ -52,7 +61,10 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 			"db1: SET GLOBAL wsrep_provider_gcs_fc_limit = 64", "", "wsrep_provider_gcs_fc_limit = 16",
 		},
 		{"fc-factor", "0.5", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_factor=0.5'", "share of its limit", "gcs.fc_factor=1.0"},
-		{"appliers", "16", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_slave_threads = 16", "New appliers", "wsrep_slave_threads = 4"},
+		{
+			"appliers", "16", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_slave_threads = 16", "New appliers",
+			"wsrep_slave_threads = 4",
+		},
 		{"appliers", "16", percona, func(w actiontest.World) { w.Set(1, "wsrep_applier_threads", "4") }, actions.LevelNode, "db1: SET GLOBAL wsrep_applier_threads = 16", "", "wsrep_applier_threads = 4"},
 		{
 			"weight", "3", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_provider_options = 'pc.weight=3'",
@@ -88,7 +100,11 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 				w.Status(1, "wsrep_local_state", "2", "wsrep_local_recv_queue", "5000")
 			}, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "5000 write-sets, since its limit is 28", "Desync",
 		},
-		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.Status(1, "wsrep_local_recv_queue", "7") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "7 write-sets are queued, below the 28", "Desync"},
+		{"resync", "", maria, func(w actiontest.World) {
+			w.Set(1, "wsrep_desync", "ON")
+			w.Status(1,
+				"wsrep_local_recv_queue", "7")
+		}, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "7 write-sets are queued, below the 28", "Desync"},
 		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.On(1).Status.RecvQueue = model.Num{} }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "is unknown", "Desync"},
 		{"drain", "", maria, func(w actiontest.World) {
 			w.Transaction(1, model.Transaction{Thread: 7})
@@ -98,8 +114,14 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 			w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_local_state", "0", "wsrep_incoming_addresses", "db1:3306",
 				"wsrep_cluster_state_uuid", "00000000-0000-0000-0000-000000000000", "wsrep_local_state_uuid", "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77", "wsrep_last_committed", "990")
 		}, actions.LevelNode, "db1: " + reconnect, "are disconnected", ""},
-		{"stop", "", maria, nil, actions.LevelNode, "db1: SHUTDOWN", "a single crash can then cost quorum", "Start the service"},
-		{"stop", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelNode, "db1: " + actions.DirtyReads + "; db1: SHUTDOWN", "The rest stays", "Start"},
+		{
+			"stop", "", maria, nil, actions.LevelNode, "db1: SHUTDOWN", "a single crash can then cost quorum",
+			"Start the service",
+		},
+		{
+			"stop", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelNode,
+			"db1: " + actions.DirtyReads + "; db1: SHUTDOWN", "The rest stays", "Start",
+		},
 		{"make-primary", "", maria, actiontest.World.LoseQuorum, actions.LevelCluster, "db1: SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'", "becomes Primary", ""},
 		{"make-primary", "", maria, func(w actiontest.World) { w.LoseQuorum(); w.Set(1, "wsrep_provider_pc_bootstrap", "OFF") }, actions.LevelCluster, "db1: SET GLOBAL wsrep_provider_pc_bootstrap = ON", "", ""},
 	} {

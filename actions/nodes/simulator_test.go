@@ -100,7 +100,10 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 				for _, p := range plans {
 					mustUndo(c, p)
 				}
-				plans = []*actions.Plan{mustRun(c, "db2", "drain", "", "wants no clients"), mustRun(c, "db3", "drain-kill", "", "All 2 steps are done")}
+				plans = []*actions.Plan{
+					mustRun(c, "db2", "drain", "", "wants no clients"),
+					mustRun(c, "db3", "drain-kill", "", "All 2 steps are done"),
+				}
 				for _, p := range plans {
 					mustUndo(c, p)
 				}
@@ -133,7 +136,10 @@ func TestATransactionThatASimulatedLinkStoppedAtIsSkipped(t *testing.T) {
 			}
 		}
 		p := mustRun(c, "db2", "skip-transaction", "", "Both threads run")
-		if !slices.ContainsFunc(p.Effects, func(e string) bool { return strings.Contains(e, "The whole cluster then differs") }) {
+		if !slices.ContainsFunc(p.Effects, func(e string) bool {
+			return strings.Contains(e,
+				"The whole cluster then differs")
+		}) {
 			t.Errorf("%q", p.Effects)
 		}
 	})

@@ -192,7 +192,7 @@ func describeDrain(out *steps.Move, s *model.Snapshot, o *Order) {
 	for i := range s.Balancers {
 		names[i] = s.Balancers[i].Name
 	}
-	out.Lost = append(out.Lost, "Clients get "+wait+" to leave a node, or the backup after a failback. "+
+	out.Lost = append(out.Lost, "Clients get "+wait+" to leave a drained node, and as long to return to it. "+
 		"Then their connections are closed.")
 	out.Will = append(out.Will, "Each node is taken out at "+phrase.And(names)+" until it has caught up. "+
 		"A node that was out before stays out.")

@@ -26,7 +26,8 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{Stop, func(*machines) {}, actions.LevelNode, "systemctl stop mariadb", "The rest stays Primary"},
 		{
 			Stop, func(m *machines) { m.provider("26.4.20", 1); m.provider("26.4.23", 2, 3) },
-			actions.LevelNode, "systemctl stop mariadb", "There is no way back: Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3",
+			actions.LevelNode, "systemctl stop mariadb",
+			"There is no way back: Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3",
 		},
 		{Start, func(m *machines) {
 			m.stop(1, 990)
@@ -35,9 +36,15 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			m.state(1).Library.Value = galera.Library{Major: 4, Minor: 23}
 		}, actions.LevelNode, "systemctl start mariadb", "IST from "},
 		{Restart, func(*machines) {}, actions.LevelNode, "systemctl restart mariadb", "rejoins by IST"},
-		{Kill, func(m *machines) { m.longSilent(1) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "ends at once"},
+		{
+			Kill, func(m *machines) { m.longSilent(1) }, actions.LevelNode,
+			"systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "ends at once",
+		},
 		// A member hung in shutdown still votes, so both can be killed in turn.
-		{Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "ends at once"},
+		{
+			Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode,
+			"systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "ends at once",
+		},
 		{Upgrade, func(m *machines) {
 			m.stop(1, 990)
 			m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
@@ -69,7 +76,8 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{
 			ForceSSTAnew, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,
 			"rm -f -- /var/lib/mysql/grastate.dat; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; rm -f -- /var/lib/mysql/ibdata1 /var/lib/mysql/ib_logfile0 " +
-				"/var/lib/mysql/ib_logfile1 /var/lib/mysql/undo001 /var/lib/mysql/undo002 /var/lib/mysql/undo003 /var/lib/mysql/aria_log_control; systemctl start mariadb", "unreadable for good",
+				"/var/lib/mysql/ib_logfile1 /var/lib/mysql/undo001 /var/lib/mysql/undo002 /var/lib/mysql/undo003 " +
+				"/var/lib/mysql/aria_log_control; systemctl start mariadb", "unreadable for good",
 		},
 		{
 			ClearLeftovers, func(m *machines) { m.stop(1, 990); m.state(1).Leftovers.Value = []string{"sst_in_progress", ".sst"} }, actions.LevelNode,
@@ -83,7 +91,10 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			MarkAndBootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,
 			"sed -i -e 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat; galera_new_cluster", "db1 becomes Primary alone",
 		},
-		{Bootstrap, func(m *machines) { *m = *allDown() }, actions.LevelCluster, "galera_new_cluster", "db1 becomes Primary alone at seqno 1007"},
+		{
+			Bootstrap, func(m *machines) { *m = *allDown() }, actions.LevelCluster, "galera_new_cluster",
+			"db1 becomes Primary alone at seqno 1007",
+		},
 	} {
 		m := newMachines()
 		m.copied = true

@@ -63,9 +63,13 @@ func TestASettingIsChangedOnOneNodeOrOnAll(t *testing.T) {
 		level             actions.Level
 		undo              string
 	}{
-		{"max_connections", "200", "db1", nil, "db1: SET GLOBAL max_connections = 200", actions.LevelNode, "db1, run SET GLOBAL max_connections = 151"},
+		{
+			"max_connections", "200", "db1", nil, "db1: SET GLOBAL max_connections = 200", actions.LevelNode,
+			"db1, run SET GLOBAL max_connections = 151",
+		},
 		{"MAX_CONNECTIONS", " 200 ", "db1", nil, "db1: SET GLOBAL max_connections = 200", actions.LevelNode, "= 151"},
-		{"max_connections", "200", "", nil, "db1: SET GLOBAL max_connections = 200; db2: SET GLOBAL max_connections = 200; db3: SET GLOBAL max_connections = 200", actions.LevelCluster, "db3, run SET GLOBAL max_connections = 151"},
+		{"max_connections", "200", "", nil, "db1: SET GLOBAL max_connections = 200; db2: SET GLOBAL max_connections = " +
+			"200; db3: SET GLOBAL max_connections = 200", actions.LevelCluster, "db3, run SET GLOBAL max_connections = 151"},
 		{"max_connections", "200", "", func(w actiontest.World) { assign(w, 2, "max_connections", model.Assignment{Value: "200"}) }, "db1: SET GLOBAL max_connections = 200; db3: SET GLOBAL max_connections = 200", actions.LevelCluster, "151"},
 		{"wsrep_max_ws_size", "1G", "", nil, "db1: SET GLOBAL wsrep_max_ws_size = 1073741824; db2: SET GLOBAL wsrep_max_ws_size = 1073741824; db3: SET GLOBAL wsrep_max_ws_size = 1073741824", actions.LevelCluster, "= 2147483647"},
 		{"read_only", "1", "db1", nil, "db1: SET GLOBAL read_only = ON", actions.LevelNode, "= OFF"},
@@ -174,8 +178,17 @@ func TestAWordThatNamesTheRiskOverridesADangerAndADifference(t *testing.T) {
 		words             []string
 		runs, effect      string
 	}{
-		{"pc.ignore_sb", "true", "db1", []string{"pc.ignore_sb=true", "only db1"}, "db1: SET GLOBAL wsrep_provider_options = 'pc.ignore_sb=true'", "pc.ignore_sb"},
-		{"gcs.fc_limit", "64", "db1", []string{"only db1"}, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'", "until the next restart"},
+		{
+			"pc.ignore_sb", "true", "db1",
+			[]string{"pc.ignore_sb=true", "only db1"},
+			"db1: SET GLOBAL wsrep_provider_options = 'pc.ignore_sb=true'", "pc.ignore_sb",
+		},
+		{
+			"gcs.fc_limit", "64", "db1",
+			[]string{"only db1"},
+			"db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'",
+			"until the next restart",
+		},
 	} {
 		w := groupWithSettings()
 		p := planned(w, c.name, c.value, c.node)

@@ -82,7 +82,13 @@ func TestASettingOfSimulatedNodesIsChangedAndTakenBack(t *testing.T) {
 					{"gcs.fc_limit", "64", "", nil, "All 3 steps are done"},
 					{"gcs.fc_limit", "64", "db1", []string{"only db1"}, "gcs.fc_limit is 64, and was 1"},
 					{"pc.ignore_sb", "true", "", []string{"pc.ignore_sb=true"}, "All 3 steps are done"},
-					{map[model.Flavour]string{model.FlavourMariaDB: "wsrep_slave_threads", model.FlavourPXC: "wsrep_applier_threads"}[flavour], "600", "", nil, "is 512, and was 4. The server rounded or limited the requested 600"},
+					{
+						map[model.Flavour]string{
+							model.FlavourMariaDB: "wsrep_slave_threads",
+							model.FlavourPXC:     "wsrep_applier_threads",
+						}[flavour], "600", "", nil,
+						"is 512, and was 4. The server rounded or limited the requested 600",
+					},
 					{"sql_mode", "", "", nil, "sql_mode is (empty), and was"},
 				} {
 					p := ready(c, a.name, a.value, a.node)

@@ -39,7 +39,8 @@ func TestAStepIsShownWithItsEvidence(t *testing.T) {
 	for _, word := range []string{
 		"SITUATION    Split brain\n", "  found      db3, says: Primary", "  side       db1 and db2: seqno 7, clients 3",
 		"MEANS        Every side takes writes.\n", "NEXT STEP    Stop the server of db3\n", "  then       its clients", "  LOST       nothing yet\n",
-		"  passed     it runs: as process 7\n", "  declared   db1 answers: declared\n", "  on db3     systemctl stop mariadb\n",
+		"  passed     it runs: as process 7\n", "  declared   db1 answers: declared\n",
+		"  on db3     systemctl stop mariadb\n",
 		"  undo       start it\n", "  instead    Wait: i shows",
 	} {
 		if !strings.Contains(text, word) {

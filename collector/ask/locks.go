@@ -187,8 +187,8 @@ const metadataSQL = `SELECT t.PROCESSLIST_ID, m.OBJECT_TYPE, m.OBJECT_SCHEMA, m.
  FROM performance_schema.metadata_locks m JOIN performance_schema.threads t ON t.THREAD_ID = m.OWNER_THREAD_ID
  WHERE t.PROCESSLIST_ID <> CONNECTION_ID() ORDER BY m.LOCK_STATUS LIMIT %d`
 
-// tableHandles lists the open tables, for which performance_schema needs no instrument switched on. That shows LOCK TABLES
-// and running statements, but not the tables that an open transaction has used.
+// tableHandles lists the open tables, for which performance_schema needs no instrument switched on. That shows LOCK
+// TABLES and running statements, but not the tables that an open transaction has used.
 var tableHandles = &Statement{
 	Name: "table handles", Grant: "SELECT ON performance_schema.*",
 	Unless: func(s *model.Sample) bool { return s.Slow.Locks.Metadata || !waitsForTable(s) },

@@ -17,7 +17,8 @@ func TestARollbackGetsItsSpeedAndAPreparedTransactionIsNone(t *testing.T) {
 		var memory rollbackMemory
 		read := func(second, aborted, orphaned int64) *model.Transactions {
 			list := &model.Transactions{Rows: []model.Transaction{
-				{Thread: 7, State: "ROLLING BACK", Modified: aborted}, {State: "RUNNING", Modified: orphaned},
+				{Thread: 7, State: "ROLLING BACK", Modified: aborted},
+				{State: "RUNNING", Modified: orphaned},
 				{Thread: 8, State: "RUNNING"},
 			}}
 			memory.note(list, time.Unix(second, 0))

@@ -218,6 +218,11 @@ func (i *Inspector) explainText(ctx context.Context, x *Explainer, address strin
 		x.Refuse(x.withLiveFailure(why))
 		return nil
 	}
+	return i.explainAsAccount(ctx, x, address, ended)
+}
+
+// explainAsAccount connects with the EXPLAIN account, which may have no privileges beyond the data.
+func (i *Inspector) explainAsAccount(ctx context.Context, x *Explainer, address string, ended bool) error {
 	cfg, err := i.ExplainDriver(address)
 	if err != nil {
 		return err

@@ -60,6 +60,12 @@ func list[T any](rows ...T) []any {
 
 func noRows(*Session) []any { return nil }
 
+const lockInstrument = "wait/lock/metadata/sql/mdl"
+
+// unlistedColumns are those of the tables that are read only where a server does not list its metadata locks.
+var unlistedColumns = texts("PROCESSLIST_ID", "PROCESSLIST_USER", "PROCESSLIST_COMMAND", "OBJECT_SCHEMA", "OBJECT_NAME",
+	"EXTERNAL_LOCK", "EVENT_NAME", "COUNT_STAR")
+
 // tables is keyed by the table name without its schema, or by the SHOW statement, in lower case.
 var tables map[string]*table
 
@@ -83,14 +89,11 @@ func init() {
 		"data_lock_waits":    {columns: rowLockColumns, rows: lockRows(waitingRowLocks)},
 		"metadata_lock_info": {columns: pluginColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(false) }), order: longestFirst},
 		"metadata_locks":     {columns: metadataColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(true) }), order: waitersLast},
-		"table_handles": {rows: noRows, columns: texts(
-			"PROCESSLIST_ID", "PROCESSLIST_USER", "PROCESSLIST_COMMAND", "OBJECT_SCHEMA", "OBJECT_NAME", "EXTERNAL_LOCK",
-		)},
-		"setup_instruments": {columns: instrumentColumns, rows: func(*Session) []any { return list("wait/lock/metadata/sql/mdl") }},
+		"table_handles":      {columns: unlistedColumns, rows: noRows},
+		"setup_instruments":  {columns: instrumentColumns, rows: func(*Session) []any { return list(lockInstrument) }},
 
-		"events_statements_summary_by_thread_by_event_name": {
-			columns: texts("PROCESSLIST_ID", "PROCESSLIST_COMMAND", "EVENT_NAME", "COUNT_STAR"), rows: noRows,
-		},
+		"events_statements_summary_by_thread_by_event_name": {columns: unlistedColumns, rows: noRows},
+
 		"events_statements_summary_global_by_event_name": {columns: verbColumns, rows: oneRow},
 		"events_errors_summary_global_by_error":          {columns: errorColumns, rows: oneRow},
 		"host_cache":                                     {columns: hostColumns, rows: oneRow},

@@ -26,8 +26,8 @@ func (m *Standings) Note(s *model.Snapshot) {
 	m.last = next
 }
 
-// StandingOf returns where a node stands. In a snapshot that no diagnosis has seen, as in an old recording, it goes by the
-// node alone.
+// StandingOf returns where a node stands. In a snapshot that no diagnosis has seen, as in an old recording, it goes
+// by the node alone.
 func StandingOf(n *model.Node) clue.Standing {
 	if n.Found.Standing.Place != "" {
 		return n.Found.Standing
@@ -41,7 +41,7 @@ func IsMember(n *model.Node) bool { return StandingOf(n).IsMember() }
 // IsUnreadMember reports whether a Primary Component has a node that does not answer us.
 func IsUnreadMember(n *model.Node) bool { return !n.Up() && IsMember(n) }
 
-// IsAway reports whether a node does not answer us, and no Primary Component that does has it.
+// IsAway reports whether a node does not answer us, and is not known to be a member.
 func IsAway(n *model.Node) bool { return !n.Up() && !IsMember(n) }
 
 // Locate works out a standing. It is for what runs before the standings of a snapshot are noted.

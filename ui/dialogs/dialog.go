@@ -73,16 +73,16 @@ type DialogMode struct {
 	changes      []string
 	InitialSteps int // number of steps when the dialog opened
 	// The confirmation level never drops while the dialog is open, or a y in a half-typed word would confirm.
-	level     actions.Level
-	word      string
-	typed     console.Input
-	mistyped  string // what was typed instead of the word
-	listAll   bool   // every check and statement is listed
-	seeks     bool   // the next drawing scrolls to them
-	askedWord bool   // it has asked for the word, which may still be typed after the plan is refused
-	cramped   bool   // the screen has no room for the title, the question and a line of the plan
-	staleFor  string // how long the feed has been silent
-	pending   string // what the plan is waiting for; empty once it is ready
+	level      actions.Level
+	word       string
+	typed      console.Input
+	mistyped   string // what was typed instead of the word
+	listAll    bool   // every check and statement is listed
+	justOpened bool   // Tab has just listed them, so the next drawing scrolls there
+	askedWord  bool   // it has asked for the word, which may still be typed after the plan is refused
+	cramped    bool   // the screen has no room for the title, the question and a line of the plan
+	staleFor   string // how long the feed has been silent
+	pending    string // what the plan is waiting for; empty once it is ready
 }
 
 var (
@@ -174,7 +174,8 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return m.typeConfirmation(s, k)
 	case k.String() == "y":
 		return m.Run(s)
-	case k.String() != "enter": // text that was meant for something else must not get as far as its first y
+	case k.String() == "enter": // it is pressed by habit, and answers nothing here
+	default: // text that was meant for something else must not get as far as its first y
 		m.Leave(s, "nothing was done")
 	}
 	return nil
@@ -200,7 +201,8 @@ func (m *DialogMode) navigate(s *console.Console, k tea.KeyPressMsg) bool {
 	case "up", "down", "pgup", "pgdown", "home", "end":
 		m.scroller().Press(s, k)
 	case "tab":
-		m.listAll, m.seeks, m.Top = !m.listAll, !m.listAll, 0
+		m.listAll, m.Top = !m.listAll, 0
+		m.justOpened = m.listAll
 	case "left":
 		return m.choose(s, -1)
 	case "right":

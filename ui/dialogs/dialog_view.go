@@ -37,7 +37,7 @@ func (m *DialogMode) Body(s *console.Console, width, height int) []string {
 	return step.Around(s, b.Draw(s.Kit, m.fill(s, &b)), width, height)
 }
 
-// fill labels the box and returns its content. The title, the risks and the question do not scroll.
+// fill labels the box and returns its content. Only what follows the risks scrolls, if there is room for that.
 func (m *DialogMode) fill(s *console.Console, b *box.Box) []string {
 	const leastToScroll = 3
 	e := &s.Env
@@ -51,7 +51,7 @@ func (m *DialogMode) fill(s *console.Console, b *box.Box) []string {
 	risks, text := m.risks(e, b.Width), m.Text(e, b.Width, false)
 	room := max(0, b.Height-len(head)-len(question))
 	if len(risks)+min(len(text), leastToScroll) > room {
-		risks, text = nil, append(risks, text...)
+		risks, text = nil, append(risks, text...) // they fill the box, so they must scroll too
 	}
 	m.label(e, b)
 	text = m.WindowWithMore(e, text, b.Width, room-len(risks))
@@ -144,8 +144,8 @@ func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 	if !m.listAll {
 		return p.Lines()
 	}
-	if m.seeks {
-		m.Top, m.seeks = p.Height(), false
+	if m.justOpened {
+		m.Top, m.justOpened = p.Height(), false
 	}
 	for _, line := range slices.Concat(f.Commands, f.Details) {
 		addLine(e, p, &line)

@@ -257,7 +257,8 @@ func (k *killProposal) Demand() model.Subject {
 
 func (k *killProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	cmd := Start(s, p)
-	if m, shown := s.Mode.(*RunMode); shown && len(k.shown) > 0 && k.shown[0][0].Active() {
+	if m, shown := s.Mode.(*RunMode); shown && len(k.shown) > 0 && k.shown[0][0].Active() &&
+		!threads.RunsDDL(k.shown[0][0].Process) {
 		m.killed = &k.shown[0][0]
 	}
 	return cmd

@@ -226,8 +226,9 @@ func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 	case m.Run.Over:
 		s.KeyHelp(l, m.resultKeys(s)...)
 	default:
+		listed, _ := m.sweepKeys(s.Snap) // those of a sweep are in the box
 		s.KeyHelp(l, console.Key("Esc", "back, and leave it running"),
-			console.KeyIf(!m.Run.Cancelled, "c", "cancel remaining steps"), m.ScrollKey())
+			console.KeyIf(!m.Run.Cancelled && len(listed) == 0, "c", "cancel remaining steps"), m.ScrollKey())
 	}
 }
 

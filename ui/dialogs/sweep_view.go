@@ -101,7 +101,7 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
-		next.add(keeps || status.CameBack, "find the index that it lacks: the lasting fix", "e", explain)
+		next.add(keeps || status.CameBack, "find the index that it lacks, which is the lasting fix", "e", explain)
 	}
 	next.addLimits(&status, now)
 	return next.all, next.proposes

@@ -46,7 +46,8 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 }
 
 func forUnattended(w *Walkthrough) interaction {
-	t := interaction{prompt: "The procedure goes on by itself.", passive: true, hints: hint("p", "pause before the next step")}
+	t := interaction{prompt: "The procedure goes on by itself.", passive: true}
+	t.hints = hint("p", "pause before the next step")
 	t.keys = onKey("p", (*Walkthrough).pause)
 	if w.stepRunning() {
 		t.prompt = "A step is running. The next one starts automatically."
@@ -129,7 +130,7 @@ func forPositions(q *steps.Question) interaction {
 	}
 	return interaction{
 		prompt: "Type " + strings.Join(q.Answers, " or ") + " and Enter to run this:", takesText: true,
-		hints: hint("Enter", "run; if empty: refresh"),
+		hints: hint("Enter", "run, or look again if empty"),
 		keys: onKey("enter", func(w *Walkthrough, s *console.Console) tea.Cmd {
 			text := strings.TrimSpace(string(w.typed.Text))
 			if w.typed.Text = nil; text == "" {
@@ -162,7 +163,7 @@ func forTypedAnswer(q *steps.Question) interaction {
 	}
 	return interaction{
 		prompt: prompt, takesText: true,
-		hints: hint("Enter", "submit; if empty: refresh"), keys: onKey("enter", (*Walkthrough).answer),
+		hints: hint("Enter", "answer, or look again if empty"), keys: onKey("enter", (*Walkthrough).answer),
 	}
 }
 

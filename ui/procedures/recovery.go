@@ -16,7 +16,7 @@ func NewRecovery(g steps.Guide) *Recovery {
 	if g == nil {
 		return nil
 	}
-	return &Recovery{Walkthrough{guide: g, title: "Recovery", escHint: "leave: R returns here", returnHint: "R returns to the recovery"}}
+	return &Recovery{Walkthrough{guide: g, title: "Recovery", returnHint: "R returns to the recovery"}}
 }
 
 // WhyUnavailable returns why recovery cannot be opened, or "".

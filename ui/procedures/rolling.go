@@ -20,7 +20,7 @@ func NewRolling(r console.Roller, usual rolling.Order) *Rolling {
 	if r == nil {
 		return nil
 	}
-	return &Rolling{Walkthrough{guide: r, escHint: "leave"}, r, usual}
+	return &Rolling{Walkthrough{guide: r}, r, usual}
 }
 
 // Keys returns the palette commands.

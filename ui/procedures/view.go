@@ -20,6 +20,9 @@ import (
 func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 	b := box.In(width, height-1)
 	b.Word, b.Style = capital(w.Place()), borderStyle(&s.Env, w.shown())
+	if m := w.shown(); b.Word == "" && m != nil && m.Kind == steps.Ask {
+		b.Word = "Question"
+	}
 	p := s.PlanPage(b.Width, false)
 	lostIsCut := w.question(s, p, max(2, height/3))
 	return w.around(s, b.Draw(s.Kit, p.Lines()), lostIsCut, width, height)
@@ -261,7 +264,7 @@ func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 		l.To(1).Put(s.St.Notice, s.Message)
 		return
 	}
-	esc := w.escHint
+	esc := "back"
 	switch {
 	case w.startsSoon():
 		esc = "stop it"

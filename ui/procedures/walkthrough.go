@@ -18,7 +18,6 @@ type Walkthrough struct {
 	console.Scroller
 	guide         steps.Guide
 	title         string
-	escHint       string          // what Esc does
 	returnHint    string          // how to return to it
 	demand        model.Subject   // beyond that of any action
 	statement     string          // the one that an index is for, in normal form
@@ -95,7 +94,8 @@ func (w *Walkthrough) follows() bool { return w.open || w.unattended() || w.keep
 // Poll asks the guide for the next step after each snapshot, and when the feed goes stale. It follows every message,
 // so it is also where the form of a step opens.
 func (w *Walkthrough) Poll(s *console.Console) tea.Cmd {
-	if w.propose(s); w.polling || w.busy != "" || w.stepRunning() {
+	w.propose(s)
+	if w.polling || w.busy != "" || w.stepRunning() {
 		return nil
 	}
 	if !w.follows() {

@@ -66,7 +66,8 @@ func Of(p *actions.Plan, lost ...string) Form {
 	var f Form
 	for _, c := range p.Checks {
 		line := Line{Kind: kinds[c.Verdict], Text: c.Summary()}
-		if blocks := line.Kind <= Unproven; blocks && c.Evidence != p.ShortRefusal() { // the refusal says the first
+		blocks, isTheRefusal := line.Kind == Failed || line.Kind == Unproven, c.Evidence == p.ShortRefusal()
+		if blocks && !isTheRefusal {
 			f.Summary = append(f.Summary, line)
 		} else {
 			f.Details = append(f.Details, line)

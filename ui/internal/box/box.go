@@ -10,7 +10,7 @@ import (
 const (
 	maxWidth = 102
 	// framedHeight is the least height of the screen's body that has room for a border.
-	framedHeight = 18
+	framedHeight = 15
 )
 
 // Box is a frame with a heading. Its content brings its own margin.
@@ -39,12 +39,13 @@ func (b *Box) Draw(k draw.Kit, content []string) []string {
 	st := *k.St
 	st.Border = cmp.Or(b.Style, st.Border)
 	k.St = &st
+	const topLeft, topRight, bottomLeft, bottomRight, vertical = 0, 1, 2, 3, 5
 	part := func(i int) string { return k.Line(1).Put(st.Border, k.G.Box[i]).String() }
-	lines, side := []string{part(0) + b.heading(k) + part(1)}, part(5)
+	lines, side := []string{part(topLeft) + b.heading(k) + part(topRight)}, part(vertical)
 	for _, line := range content {
 		lines = append(lines, side+line+side)
 	}
-	return append(lines, part(2)+b.lowerEdge(k)+part(3))
+	return append(lines, part(bottomLeft)+b.lowerEdge(k)+part(bottomRight))
 }
 
 func (b *Box) heading(k draw.Kit) string {
