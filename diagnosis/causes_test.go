@@ -13,7 +13,7 @@ import (
 
 // sleeper adds an idle client.
 func sleeper(n *model.Node, id uint64) {
-	modeltest.AddThreads(n, model.Process{ID: id, User: "backup", Host: "web1", Command: "Sleep", Time: time.Minute})
+	modeltest.AddThreads(n, session(id, "backup", "", "", 60))
 }
 
 // standing makes a node apply nothing, with write-sets queued.
