@@ -80,7 +80,7 @@ func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = n.Name + " was evicted from the cluster, and has not noticed it yet"
 		f.Why = "The members keep it out. Until it notices, it says Primary, its readers get old data, " +
 			"and its writers wait."
-		f.Do = []string{"Remove the reason for the eviction. Then restart " + n.Name + " with galeratop recover."}
+		f.Do = []string{"Remove the reason for the eviction. Then galeratop recover brings " + n.Name + " back."}
 	}
 	return f
 }
