@@ -132,7 +132,7 @@ func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 }
 
 func forcesSST(t *testing.T, c *lab.Cluster, s *labScreen) {
-	s.shows("3 of 3 nodes Synced").Press(":", "force-sst-copy db3", "Enter").shows("Refused", "db3 is").Press("Esc")
+	s.shows("3 of 3 nodes Synced").Press(":", "force-sst-copy db3", "Enter").shows("Refused", "REFUSED: ").Press("Esc")
 	s.Press(":", "service-stop db3", "Enter").shows("Stop the server of db3").confirm().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press(":", "force-sst-copy db3", "Enter").
 		shows("Copy the data of db3 and let it rejoin by SST", "all data is replaced", "Type galera_lab")

@@ -81,7 +81,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "crash.t")
 	// One confirmation marks the first node, bootstraps it and starts the others.
-	first := strings.Fields(strings.TrimPrefix(r.steps[0], "Mark "))[0]
+	first := strings.TrimPrefix(r.steps[0], "Bootstrap the cluster from ")
 	if at["db1"] >= most || at[first] != most || len(r.steps) != 1 || len(r.declared) > 0 {
 		t.Errorf("of %v confirmed %q, declared %q", at, r.steps, r.declared)
 	}

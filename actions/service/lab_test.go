@@ -183,7 +183,7 @@ func foreignChanges(t *testing.T, c *cluster.Cluster) {
 	console.Until("db3 is Synced", func(s *model.Snapshot) bool { return s.Node(console.NodeID("db3")).Synced() })
 	stale := allowed(console, "db3", Restart)
 	console.Options.Session.ReadOnly = true
-	if result, _ := console.RunPlan(stale); result.Text != actions.ReadOnly {
+	if result, _ := console.RunPlan(stale); result.Code != actions.CodeReadOnly {
 		t.Errorf("%+v", result)
 	}
 	console.Options.Session.ReadOnly = false
