@@ -129,25 +129,11 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	clients := slices.DeleteFunc(slices.Clone(rows), func(p *model.Process) bool {
 		return p.System() || WaitsForLock(p) || OfConsole(p, n.Sample)
 	})
-	sessions := map[string]int{}
-	for _, p := range rows {
-		sessions[p.User]++
-	}
 	sleeps := func(p *model.Process) bool { return p.Idle() && p.Time+time.Second >= waited }
-	serverIsLocked := slices.ContainsFunc(rows, waitsForServerLock)
-	waitsForTable := func(p *model.Process) bool { return kindByState(p) == model.LockMetadata }
-	tableIsLocked := !serverIsLocked && slices.ContainsFunc(rows, waitsForTable)
-	byAccount := only(clients, func(p *model.Process) bool {
-		usesTables := p.DB != "" // a person who has merely logged in has chosen no schema
-		return sleeps(p) && sessions[p.User] == 1 && (usesTables || !tableIsLocked)
-	})
-	byExclusion := only(clients, func(p *model.Process) bool { return PhaseOf(p.State, false) == PhaseNone })
-	if byExclusion != nil && !sleeps(byExclusion) {
-		byExclusion = nil
-	}
-	if serverIsLocked { // taking that lock ends a transaction, so an open one is no sign
+	standsOut := cmp.Or(aloneInAccount(rows, clients, sleeps), onlyClientLeft(clients, sleeps))
+	if slices.ContainsFunc(rows, waitsForServerLock) { // taking that lock ends a transaction, so an open one is no sign
 		flushed := only(clients, func(p *model.Process) bool { return sleeps(p) && hasFlushed(n, p) })
-		return cmp.Or(job.LockSession(n.Sample), flushed, only(clients, takesLocks), byAccount, byExclusion)
+		return cmp.Or(job.LockSession(n.Sample), flushed, only(clients, takesLocks), standsOut)
 	}
 	locks := func(p *model.Process) bool { return takesLocks(p) && !readsSnapshot(n, p) }
 	keepsTables := func(p *model.Process) bool { return sleeps(p) && hasLockedTables(n, p) }
@@ -156,7 +142,30 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	if waitsForTransactions(n) && slices.ContainsFunc(clients, inTransaction) {
 		return cmp.Or(cmp.Or(signs...), only(clients, inTransaction))
 	}
-	return cmp.Or(cmp.Or(signs...), byAccount, byExclusion)
+	return cmp.Or(cmp.Or(signs...), standsOut)
+}
+
+// aloneInAccount returns the one sleeping client that is the only session of its account, or nil.
+func aloneInAccount(rows, clients []*model.Process, sleeps func(*model.Process) bool) *model.Process {
+	sessions := map[string]int{}
+	for _, p := range rows {
+		sessions[p.User]++
+	}
+	waitsForTable := func(p *model.Process) bool { return kindByState(p) == model.LockMetadata }
+	tableIsLocked := slices.ContainsFunc(rows, waitsForTable) && !slices.ContainsFunc(rows, waitsForServerLock)
+	return only(clients, func(p *model.Process) bool {
+		usesTables := p.DB != "" // a person who has merely logged in has chosen no schema
+		return sleeps(p) && sessions[p.User] == 1 && (usesTables || !tableIsLocked)
+	})
+}
+
+// onlyClientLeft returns the one client that does not wait for the group, if it sleeps.
+func onlyClientLeft(clients []*model.Process, sleeps func(*model.Process) bool) *model.Process {
+	p := only(clients, func(p *model.Process) bool { return PhaseOf(p.State, false) == PhaseNone })
+	if p == nil || !sleeps(p) {
+		return nil
+	}
+	return p
 }
 
 // only returns the thread that has a sign, or nil if several or none have.

@@ -47,7 +47,10 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 		{"fc-limit", "64", "gcs.fc_limit is 64", "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, 'gcs.fc_limit = [0-9]+')", "gcs.fc_limit = 64", "gcs.fc_limit = 16"},
 		{"fc-factor", "0.5", "gcs.fc_factor is 0.5", "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, 'gcs.fc_factor = [0-9.]+')", "gcs.fc_factor = 0.5", "gcs.fc_factor = 1"},
 		{"appliers", "3", "is 3, and was 1", "SELECT @@wsrep_slave_threads", "3", "1"},
-		{"weight", "2", "total weight 4", "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, 'pc.weight = [0-9]+')", "pc.weight = 2", "pc.weight = 1"},
+		{
+			"weight", "2", "total weight is 4", "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, 'pc.weight = [0-9]+')",
+			"pc.weight = 2", "pc.weight = 1",
+		},
 	} {
 		p := mustRun(console, "db2", a.id, a.value, a.text)
 		if got := actiontest.Scalar(t, c.Node(2), a.look); got != a.want {

@@ -93,13 +93,12 @@ func init() {
 		"setup_instruments":  {columns: instrumentColumns, rows: func(*Session) []any { return list(lockInstrument) }},
 
 		"events_statements_summary_by_thread_by_event_name": {columns: unlistedColumns, rows: noRows},
-
-		"events_statements_summary_global_by_event_name": {columns: verbColumns, rows: oneRow},
-		"events_errors_summary_global_by_error":          {columns: errorColumns, rows: oneRow},
-		"host_cache":                                     {columns: hostColumns, rows: oneRow},
-		"table_lock_waits_summary_by_table":              {columns: tableLockColumns, rows: oneRow},
-		"plugins":                                        {columns: texts("PLUGIN_NAME", "PLUGIN_STATUS"), rows: noRows},
-		"user_statistics":                                {columns: texts("USER", "DENIED_CONNECTIONS"), rows: noRows},
+		"events_statements_summary_global_by_event_name":    {columns: verbColumns, rows: oneRow},
+		"events_errors_summary_global_by_error":             {columns: errorColumns, rows: oneRow},
+		"host_cache":                                        {columns: hostColumns, rows: oneRow},
+		"table_lock_waits_summary_by_table":                 {columns: tableLockColumns, rows: oneRow},
+		"plugins":                                           {columns: texts("PLUGIN_NAME", "PLUGIN_STATUS"), rows: noRows},
+		"user_statistics":                                   {columns: texts("USER", "DENIED_CONNECTIONS"), rows: noRows},
 		"innodb_cmp": {
 			columns: []column{constant("page_size", intValue(1024))}, rows: oneRow,
 		},

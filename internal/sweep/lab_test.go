@@ -276,7 +276,8 @@ func TestARealCheckoutThatSharesTheStatementIsSpared(t *testing.T) {
 	console := actiontest.LabConsole(t, c, "dba", actions.Session{})
 	seen := console.Thread("the storm", func(t *threads.Thread) bool { return t.Query == shared })
 	v := Look(t.Context(), console.Runner, Selector{Form: sqltext.Normalise(shared), Nodes: []string{seen.Node.ID}})
-	p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: 6 * time.Second})
+	// A copy is killed only after a reading of the transactions has shown it outside one, so this needs several.
+	p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: 15 * time.Second})
 	result, _ := console.RunPlan(p)
 	if status, _ := StatusOf(p); status.Killed < 20 || status.Spared == 0 || bought.Load() == 0 {
 		t.Errorf("want the storm killed and checkouts spared: %+v", result)

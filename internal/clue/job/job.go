@@ -50,7 +50,8 @@ func LockSession(on *model.Sample) (found *model.Process) {
 	for i := range on.Processes.Rows {
 		p := &on.Processes.Rows[i]
 		client := [2]string{p.User, model.WithoutPort(p.Host)}
-		if asked[client] || !(Dumps(p) || mayBeBackup(on, p)) {
+		isSuspect := Dumps(p) || mayBeBackup(on, p)
+		if asked[client] || !isSuspect {
 			continue
 		}
 		asked[client] = true
