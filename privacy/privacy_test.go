@@ -27,7 +27,7 @@ var public = []string{
 	"Finding.Cause", "Finding.Grade", "Rival.", "Lowering.Reason", "Outage.Probe",
 	"PeerLink.State", "PeerLink.Fault", "PeerLink.Via",
 	"Unseen.ID", "Unseen.What", "Unseen.Nodes", "Unseen.Source", "Reading.Source", "Reading.State",
-	"Work.Phase", "Dir.", "Limit.Of", "Limit.Name",
+	"Work.Phase", "Standing.", "Dir.", "Limit.Of", "Limit.Name",
 	"Step.Nodes", "Step.Effect",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",

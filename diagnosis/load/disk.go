@@ -26,8 +26,17 @@ func fullest(n *model.Node) *model.Disk {
 	return &least
 }
 
+// largestFiles prefers the volume that is full to that of the data, since the logs may have their own.
+func largestFiles(n *model.Node) string {
+	largest := n.Found.Largest
+	for _, l := range n.Found.Limits {
+		largest = cmp.Or(l.Largest, largest)
+	}
+	return largest
+}
+
 func diskEvidence(n *model.Node) []model.Evidence {
-	files, _ := space.Trace(n, n.Found.Largest)
+	files, _ := space.Trace(n, largestFiles(n))
 	return append(freeSpace(n), files...)
 }
 

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -98,14 +97,7 @@ func diskCause(v *rule.View, n *model.Node, threads []*model.Process) *model.Fin
 					"The server itself may end only once there is space.", n.ID),
 		},
 	}
-	largest := n.Found.Largest
-	for _, l := range n.Found.Limits { // the logs may have a volume of their own
-		largest = cmp.Or(l.Largest, largest)
-	}
-	files, logs := space.Trace(n, largest)
-	if largest != "" {
-		c.Evidence = files
-	}
+	_, logs := space.Trace(n, largestFiles(n))
 	c.Advice = append(step.Harmless(logs...), c.Advice...)
 	for _, p := range threads[:min(len(threads), 3)] {
 		c.Evidence = append(c.Evidence, rule.Reported(n, "waiting for space", rule.DraftThread(p)))

@@ -62,11 +62,11 @@ func oneWriter(balancers int) group.Balancing {
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do. It has no
 // plugins or accounts either: TestASymptomIsFollowedUp and the tests of internal/sweep try those on real servers.
-// Nor has it processors to starve a member of: see TestARealStarvedMemberIsNamedAndEvicted.
+// Nor has it processors to starve a member of, or disks that fill: see TestARealStarvedMemberIsNamedAndEvicted.
 // Its balancers have neither limits nor rules: see TestAnOverloadBehindProxySQLIsCuredThere.
 var notSimulated = []string{
 	"certification-hung", "flow-control-standstill", "zombie", "statements-fail", "account-limited", "unsteady-member",
-	"pool-full", "query-rule",
+	"pool-full", "query-rule", "disk-full",
 }
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
