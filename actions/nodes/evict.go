@@ -61,12 +61,12 @@ var evictRows = []*nodeRow{
 		id: clue.Unevict, name: "Forget evictions", title: "Have {node} and the other members forget all evictions",
 		does:  effect.Adjusts,
 		about: "lets evicted servers back in under their old IDs", level: actions.LevelNode,
-		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: evictors}},
-		checks:     []Check{hasEvictions},
+		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: mayListEvictions}},
+		checks:     []Check{untilSent(hasEvictions)},
 		effects: func(c *Case) []string {
 			return []string{
 				"The cluster lets " + phrase.And(evicted(c)) + " back in.",
-				"The command goes to every node that lists an eviction.",
+				"The command goes to every member that answers.",
 			}
 		},
 		unknownRisks: []string{"If the reason for an eviction remains, that node can stall writes again."},
@@ -179,6 +179,13 @@ func healthyAgent(c *Case) actions.Check {
 // evictors returns the nodes with a non-empty eviction list, which must be cleared on each (seen on Galera 26.4).
 func evictors(c *Case) []*model.Node {
 	return lookup.Where(c.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSEvictList != "" })
+}
+
+// mayListEvictions includes the members whose last sample may be older than the eviction.
+func mayListEvictions(c *Case) []*model.Node {
+	return lookup.Where(c.Nodes, func(n *model.Node) bool {
+		return n.Up() && (n.Status().EVSEvictList != "" || (n.Status().InPrimary() && judge.IsMember(n)))
+	})
 }
 
 // evicted returns the evicted UUIDs, with node names where known.

@@ -91,7 +91,9 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 				w.Status(2, "wsrep_evs_evict_list", "a1b2c3d4-0001")
 				w.Status(3, "wsrep_evs_evict_list", "a1b2c3d4-0001,ffff-0009")
 			}, actions.LevelNode,
-			"db2: SET GLOBAL wsrep_provider_options = 'evs.evict='; db3: SET GLOBAL wsrep_provider_options = 'evs.evict='",
+			"db1: SET GLOBAL wsrep_provider_options = 'evs.evict='; " +
+				"db2: SET GLOBAL wsrep_provider_options = 'evs.evict='; " +
+				"db3: SET GLOBAL wsrep_provider_options = 'evs.evict='",
 			"db1 (a1b2c3d4-0001) and ffff-0009", "Evict",
 		},
 		{

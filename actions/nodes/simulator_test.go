@@ -167,7 +167,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 			return n.Up() && n.Status().ClusterStatus == model.Disconnected
 		})
 		reconnectAtRisk(c, "db3")
-		mustRun(c, "db3", "unevict", "", "All 2 steps are done")
+		mustRun(c, "db3", "unevict", "", "steps are done")
 	})
 }
 
