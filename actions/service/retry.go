@@ -25,7 +25,7 @@ const Mended = "mended"
 const CodeStartFailed = "start-failed"
 
 // RetryRisk is what happens if the cause of a failed start is still there.
-const RetryRisk = "the start fails the same way, which may cost a full SST"
+const RetryRisk = "it fails the same way, which may cost a full SST"
 
 // The causes that a start cures by itself.
 var (

@@ -58,16 +58,16 @@ func lockWaiters(s *model.Snapshot) (all []threads.Thread) {
 
 // waitersRelief says whether the clients that waited when a run began have gone on.
 func (m *RunMode) waitersRelief(s *console.Console) (draw.Style, string) {
-	now, left := s.Present(), 0
-	rows := rowsByKey(now, m.waiters)
-	for i := range m.waiters {
-		if p := rows[m.waiters[i].Key()]; p != nil && p.Active() && p.Continues(m.waiters[i].Process) {
+	now, waiters, left := s.Present(), *m.waiters, 0
+	rows := rowsByKey(now, waiters)
+	for i := range waiters {
+		if p := rows[waiters[i].Key()]; p != nil && p.Active() && p.Continues(waiters[i].Process) {
 			left++
 		}
 	}
 	switch {
 	case left == 0:
-		return s.St.Ok, "No client waits any more, of the " + phrase.Int(int64(len(m.waiters))) + " that did."
+		return s.St.Ok, "No client waits any more, of the " + phrase.Int(int64(len(waiters))) + " that did."
 	case now.At.Sub(m.Run.Until) < settles:
 		return s.St.Dim, "Watching whether the waiting clients go on."
 	}

@@ -22,11 +22,12 @@ import (
 // RunMode shows the progress of a run, step by step, and its result.
 type RunMode struct {
 	console.Scroller
-	Run     *console.Running
-	Under   console.Mode     // the mode to return to
-	killed  *threads.Thread  // an example of what a kill was for, or nil
-	inStop  bool             // all writes stalled when the run began
-	waiters []threads.Thread // the clients that waited for a lock then
+	Run    *console.Running
+	Under  console.Mode    // the mode to return to
+	killed *threads.Thread // an example of what a kill was for, or nil
+	inStop bool            // all writes stalled when the run began
+	// waiters are the clients that waited for a lock then, or nil. A slice would make the type incomparable.
+	waiters *[]threads.Thread
 }
 
 // Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
@@ -116,7 +117,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	end := head.Part(b.Width).Say(b.Style, m.outcome())
 	if r.Over && m.inStop {
 		end.Say(relief(s, r))
-	} else if r.Over && len(m.waiters) > 0 {
+	} else if r.Over && m.waiters != nil {
 		end.Say(m.waitersRelief(s))
 	}
 	room := max(1, b.Height-head.Height()-end.Height())
@@ -257,6 +258,10 @@ func (m *RunMode) persistLines(s *console.Console) []variables.ConfigLines {
 func Start(s *console.Console, p *actions.Plan) tea.Cmd {
 	r, cmd := s.Launch(p)
 	s.Runs = append(s.Runs, r)
-	s.Mode = &RunMode{Run: r, Under: s.Mode, inStop: writesStall(s.Present()), waiters: lockWaiters(s.Present())}
+	m := &RunMode{Run: r, Under: s.Mode, inStop: writesStall(s.Present())}
+	if waiters := lockWaiters(s.Present()); len(waiters) > 0 {
+		m.waiters = &waiters
+	}
+	s.Mode = m
 	return cmd
 }
