@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
@@ -142,6 +143,12 @@ func byShrinking(variable, option string) latentFault {
 		var dir string
 		var disk syscall.Statfs_t
 		program.Must(t, n.DB().QueryRowContext(t.Context(), "SELECT @@"+variable).Scan(&dir))
+		if variable == "datadir" && option == "size" { // with less than 16 MiB left, the disk would count as full
+			program.Must(t, exec.CommandContext(t.Context(), "mount", "-o", "remount,size=1g", dir).Run())
+			filler := filepath.Join(dir, "filler")
+			program.Must(t, exec.CommandContext(t.Context(), "fallocate", "-l", "400M", filler).Run())
+			t.Cleanup(func() { _ = os.Remove(filler) })
+		}
 		program.Must(t, syscall.Statfs(dir, &disk))
 		used := float64(disk.Files - disk.Ffree)
 		if option == "size" {
