@@ -61,7 +61,7 @@ func play(t *testing.T, n *cluster.Node, s shape, consoles int) {
 		filter = "query:stock"
 	}
 	took := killAll(first, filter, s.waiters)
-	first.Shows(fmt.Sprintf(`\b%s killed\b`, phrase.Int(int64(s.waiters))))
+	first.Shows(fmt.Sprintf(`\b%s (statements )?(was|were) killed\b`, phrase.Int(int64(s.waiters))))
 	p.waiters.Wait()
 	if got := p.interrupted.Load(); got != int64(s.waiters) {
 		t.Errorf("%d of %d clients were interrupted", got, s.waiters)
