@@ -184,7 +184,8 @@ func evictors(c *Case) []*model.Node {
 // mayListEvictions includes the members whose last sample may be older than the eviction.
 func mayListEvictions(c *Case) []*model.Node {
 	return lookup.Where(c.Nodes, func(n *model.Node) bool {
-		return n.Up() && (n.Status().EVSEvictList != "" || (n.Status().InPrimary() && judge.IsMember(n)))
+		hasList, isMember := n.Status().EVSEvictList != "", n.Status().InPrimary() && judge.IsMember(n)
+		return n.Up() && (hasList || isMember)
 	})
 }
 
