@@ -158,8 +158,9 @@ func (ms members) refusePlan(m steps.Move) *steps.Move {
 func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
-	if n != nil && o.Action == service.Stop && n.awaitsGroup() && w.declared(n.deadWords) {
-		return true // it was declared to stay stopped, and has served nobody since it started
+	servesNobody := n != nil && (n.awaitsGroup() || n.state == nonPrimary)
+	if servesNobody && o.Action == service.Stop && n.writtenOff {
+		return true // it was declared to stay stopped
 	}
 	if _, stoppedHere := w.Choices.StoppedAt[o.Node]; stoppedHere && o.Action == opHold {
 		return true // the stop was confirmed, and the hold only makes it last

@@ -199,10 +199,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		a.reread(ctx, a.dependencies(m), recent)
 		a.readArbitrators(ctx, 0)
 	}
-	now := a.nextAfterReading(ctx)
-	if instead := now.Instead; instead != nil && instead.ID() == m.ID() {
-		now = instead
-	}
+	now := a.awaitTurn(ctx, m)
 	if now.ID() != m.ID() {
 		return nil, now
 	}
@@ -220,16 +217,36 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	return run, nil
 }
 
-// nextAfterReading returns the next move once the error logs are read. A link that comes or goes has them read
-// again, and that alone must not cost a confirmation.
-func (a *Assistant) nextAfterReading(ctx context.Context) *steps.Move {
-	const limit, interval = 15 * time.Second, 200 * time.Millisecond
-	m := a.Next()
-	for end := time.Now().Add(limit); m.Situation == readingID && ctx.Err() == nil && time.Now().Before(end); {
-		time.Sleep(interval)
-		m = a.Next()
+// awaitTurn returns a confirmed move as it is now, or the move that has replaced it. A link that comes and goes must
+// not cost a confirmation, so it waits a while for the confirmed move to be the next one again.
+func (a *Assistant) awaitTurn(ctx context.Context, confirmed *steps.Move) *steps.Move {
+	const limit, interval = 20 * time.Second, 200 * time.Millisecond
+	for end := time.Now().Add(limit); ; time.Sleep(interval) {
+		m := a.Next()
+		if m.Instead != nil && m.Instead.ID() == confirmed.ID() {
+			return m.Instead
+		}
+		if m.ID() == confirmed.ID() || ctx.Err() != nil || time.Now().After(end) {
+			return m
+		}
+		switch {
+		case m.Situation == readingID:
+		case !a.linkMayFlap():
+			return m
+		case m.Kind == steps.Ask && m.Question.Need == steps.NeedRead:
+			a.Read(ctx, m.Question, nil)
+		default:
+			a.Refresh(ctx)
+		}
 	}
-	return m
+}
+
+// linkMayFlap reports whether no node is Primary, and a member that was declared dead may have shown up for a moment.
+func (a *Assistant) linkMayFlap() bool {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	w := newWorld(a.evidence())
+	return len(w.primaries) == 0 && slices.ContainsFunc(w.members, (*node).isWrittenOff)
 }
 
 // recentReading is the age up to which a reading serves a start that follows straight on an earlier step.

@@ -94,3 +94,14 @@ func TestANodeThatAnotherWantsAsItsDonorIsStartedFirst(t *testing.T) {
 	w.read(2, 10).State.Options.Value.Values["wsrep_sst_donor"] = "db3"
 	expect(t, "the donor", w.next(), "stopped act start db3")
 }
+
+func TestNoPositionIsRecoveredOnAFullDisk(t *testing.T) {
+	w := newFixture(3)
+	for i := 1; i <= 3; i++ {
+		w.gone(i)
+		w.read(i, -1)
+	}
+	expect(t, "with room", w.next(), "full-crash ask position")
+	w.Readings["db2:3306"].State.Disk.Value.Free = 0
+	expect(t, "full", w.next(), "full-crash refused: disk-full (db2)")
+}

@@ -32,12 +32,13 @@ const (
 // node is a node with what is known of its host.
 type node struct {
 	*model.Node
-	state     nodeState
-	reading   *actions.Reading // fresh; nil: none
-	fate      decide.Fate
-	dead      bool   // does not answer and was declared lost
-	live      bool   // does not answer, but see inLiveView
-	deadWords string // what to type to declare it lost
+	state      nodeState
+	reading    *actions.Reading // fresh; nil: none
+	fate       decide.Fate
+	dead       bool   // does not answer and was declared lost
+	writtenOff bool   // was declared lost, and has shown nothing new since, although it may answer
+	live       bool   // does not answer, but see inLiveView
+	deadWords  string // what to type to declare it lost
 	// ignoredStop is set if it ignored a stop from this console.
 	ignoredStop bool
 
@@ -62,6 +63,8 @@ type node struct {
 	holdTried      bool
 	needsRestart   bool // its log says that it will not join without one
 }
+
+func (n *node) isWrittenOff() bool { return n.writtenOff }
 
 // stopping reports whether a running node was told to stop, according to systemd or else to this console's own
 // attempts.
@@ -96,6 +99,7 @@ func (w *world) classify(n *model.Node) *node {
 	}
 	out.live = w.inLiveView(out)
 	out.dead = !out.live && w.isDead(out)
+	out.writtenOff = w.writesOff(out)
 	out.addEvidence(w.Evidence, w.Snapshot)
 	out.addChoices(&w.Choices)
 	return out

@@ -31,12 +31,26 @@ func noPrimary(w *world) *steps.Move {
 			Means: quorumMeans,
 		}
 	}
-	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumIgnoredBootstrap, quorumMake} {
+	for _, step := range []func(*world) *steps.Move{
+		quorumWrittenOff, quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank,
+		quorumAhead, quorumIgnoredBootstrap, quorumMake,
+	} {
 		if m := step(w); m != nil {
 			return m
 		}
 	}
 	return nil
+}
+
+// quorumWrittenOff stops a node that was declared dead and shows up after this recovery has begun to stop the others for
+// its bootstrap. It must not become Primary in their place, since its link may be gone again in a moment.
+func quorumWrittenOff(w *world) *steps.Move {
+	n := lists.Find(w.inState(nonPrimary), (*node).isWrittenOff)
+	if n == nil || len(w.Choices.StoppedAt) == 0 {
+		return nil
+	}
+	return w.stopWaiting(n, "declared-dead", "which was declared dead", "the most advanced node",
+		n.Name+" answers again, but it serves no clients. Once it is stopped, its position is compared with the others.")
 }
 
 // quorumSettles waits while seqnos or the membership are changing. That can last forever: a server stuck requesting a
@@ -208,8 +222,8 @@ func (ms members) coverStops(m *steps.Move, first *node) {
 	}
 }
 
-// mostAdvanced returns the node to make Primary: the highest seqno wins, then one that knows its history, then the
-// largest component.
+// mostAdvanced returns the node to make Primary: the highest seqno wins, then one that knows its history, then one
+// that was not declared dead, then the largest component.
 func (ms members) mostAdvanced() *node {
 	list := ms.inState(nonPrimary)
 	if len(list) == 0 {
@@ -219,6 +233,7 @@ func (ms members) mostAdvanced() *node {
 		return cmp.Or(
 			cmp.Compare(b.Status().LastCommitted.Or(-1), a.Status().LastCommitted.Or(-1)),
 			bit(b.knowsHistory())-bit(a.knowsHistory()),
+			bit(a.writtenOff)-bit(b.writtenOff),
 			cmp.Compare(b.Status().ClusterSize.Or(0), a.Status().ClusterSize.Or(0)),
 			phrase.CompareNatural(a.Name, b.Name))
 	})

@@ -89,8 +89,8 @@ func TestALostSiteTakesAtMostFourAnswers(t *testing.T) {
 	for _, far := range []farSite{farStopped, farWaiting, farApart} {
 		for _, up := range []time.Duration{0, time.Second, 3 * time.Second, 8 * time.Second} {
 			for _, down := range []time.Duration{4 * time.Second, 11 * time.Second, 25 * time.Second} {
-				if far == farApart && up > 0 && down < 25*time.Second {
-					continue // a known limit: each time that these servers answer, the next step is another one
+				if far == farApart && up > 0 && down < thinkingTime {
+					continue // a known limit: these servers answer again before a person can declare them dead
 				}
 				f := flap{far, up, down}
 				t.Run(fmt.Sprint(far, " up ", up, " down ", down), func(t *testing.T) {
@@ -102,11 +102,10 @@ func TestALostSiteTakesAtMostFourAnswers(t *testing.T) {
 	}
 }
 
-// mostAnswers allows four more where the far site is back for long enough to overtake the plan, or its servers answer.
-// The rounds on real hosts count in the same way.
+// mostAnswers allows one more where the far site is there for most of the time, so that the first plan loses nothing.
 func (f flap) mostAnswers() int {
-	if f.up > thinkingTime || (f.up > 0 && f.far == farApart) {
-		return 8
+	if f.up > f.down {
+		return 5
 	}
 	return 4
 }
