@@ -129,7 +129,9 @@ type Plan struct {
 	Unknowns []string // what cannot be known
 	// Risks are those of Effects and Unknowns that say what is lost or at risk, the worst first. They stay on the
 	// screen while the plan is confirmed.
-	Risks  []string
+	Risks []string
+	// Loss is the one of Risks that says which data is lost, or "". A procedure that knows more says so in its place.
+	Loss   string
 	Verify string // how the effect is verified
 	Undo   string // how it is undone; "" when it cannot be
 	// Declared lists the phrases typed to override preconditions.

@@ -205,7 +205,7 @@ func watchMove() *steps.Move {
 func doneMove() *steps.Move {
 	return &steps.Move{
 		Situation: "well", Kind: steps.Done,
-		Title: "The cluster is complete: db1, db2 and db3 are Synced in one Primary Component", Found: sideMove().Found,
+		Title: "The cluster is complete. db1, db2 and db3 are Synced in one Primary Component", Found: sideMove().Found,
 	}
 }
 

@@ -129,7 +129,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("1  Mark db", "3  Start the server")
-		s.shows("Done: The cluster is complete: db1, db2 and db3 are Synced").Press("Esc").
+		s.shows("Done: The cluster is complete. db1, db2 and db3 are Synced").Press("Esc").
 			shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "Bootstrap the cluster") || len(r.declared) > 0 {

@@ -31,7 +31,7 @@ var primaryRows = []*nodeRow{{
 	},
 	effects: func(c *Case) []string {
 		return []string{
-			"The component of " + c.node.Name + " (" + c.company() + ") becomes Primary and takes writes again.",
+			"The component of " + c.company() + " becomes Primary and takes writes again.",
 			"Nodes that can reach it later join it, by IST if they are behind.",
 		}
 	},
@@ -61,7 +61,7 @@ func (c *Case) component() *model.Component { return lookup.ComponentOf(c.Snapsh
 func (c *Case) company() string {
 	home := c.component()
 	if home == nil || (len(home.Nodes) == 1 && home.Size.V <= 1) {
-		return "no other node"
+		return c.node.Name + " alone"
 	}
 	names := lookup.MemberNames(c.Snapshot, slices.Concat(home.Nodes, home.Silent)...)
 	if more := int(home.Size.V) - len(names); more > 0 {

@@ -182,12 +182,12 @@ func (ms members) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	}
 	condition := "If that is true"
 	if asked.Deliberate {
-		condition = "Fix that, and press Enter. To accept the loss instead"
+		condition = "Fix the cause, and press Enter. To accept the loss instead"
 	}
 	return &steps.Move{
 		GivesUp: about,
 		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: m.Title + " (confirm a risk first)",
-		Found: m.Found, Means: m.Plan.Refusal(),
+		Found: m.Found, Means: prose.Sentence(m.Plan.Refusal()),
 		Will:     []string{condition + ", type " + quoted(asked.Words) + "."},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Dead: asked.Dead, Risk: asked.Risk, Text: "declare it"},

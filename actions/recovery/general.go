@@ -149,14 +149,16 @@ func healthy(w *world) *steps.Move {
 	}
 	switch {
 	case len(left) == 0 && len(m.ByHand) > 0:
-		m.Code, m.Title = "no-arbitrator", "The cluster is up, without its arbitrator: "+m.Title
+		m.Code, m.Title = "no-arbitrator", "The cluster is up, without its arbitrator. "+m.Title
 	case len(left) == 0 && proven:
-		m.Code, m.Title = "whole", "The cluster is complete: "+m.Title
+		m.Code, m.Title = "whole", "The cluster is complete. "+m.Title
 	case len(left) == 0:
-		m.Code, m.Title = "unverified", "The cluster is up: "+m.Title
-		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others by SST, one at a time.")
+		m.Code, m.Title = "unverified", "The cluster is up. "+m.Title
+		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. "+
+			"If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others "+
+			"by SST, one at a time.")
 	default:
-		m.Code, m.Title = "incomplete", "The cluster is up: "+m.Title+", without "+names(left)
+		m.Code, m.Title = "incomplete", "The cluster is up, without "+names(left)+". "+m.Title
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out.")
 	}
 	for _, n := range left {

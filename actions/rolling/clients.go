@@ -43,7 +43,8 @@ func (t *progress) takeOut() *Move {
 		return nil // at balancers, the drain itself has waited
 	}
 	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
-		return new(t.wait("draining", fmt.Sprintf("%s is drained; its clients have %s left to disconnect", t.member.Name, phrase.Span(rest))))
+		const why = "%s is drained, and its clients have %s left to disconnect"
+		return new(t.wait("draining", fmt.Sprintf(why, t.member.Name, phrase.Span(rest))))
 	}
 	return nil
 }

@@ -377,7 +377,7 @@ func (t *progress) whenQuiet(m Move) Move {
 			continue
 		}
 		if rest := t.order.Settle - t.Now.Sub(r.Last); rest > 0 && m.Kind != Finished {
-			const why = "%s has just joined and may become the next donor; waiting %s more"
+			const why = "%s has just joined and may become the next donor, so the next step waits for %s"
 			return t.wait(codeSettling, fmt.Sprintf(why, r.Steps[0].Node, phrase.Span(rest)))
 		}
 		break

@@ -59,7 +59,7 @@ func describeBootstrap(c *hostCase, p *actions.Plan) {
 	}
 	dead := c.dead()
 	if len(dead) > 0 {
-		risk.Add(p, "Writes that only "+phrase.Or(lookup.Names(dead))+" has are lost.")
+		risk.AddLoss(p, "Writes that only "+phrase.Or(lookup.Names(dead))+" has are lost.")
 	}
 	for _, n := range dead {
 		risk.Add(p, c.afterReturn(n.Name))

@@ -138,26 +138,30 @@ func writesSaved(c *hostCase) actions.Check {
 		return actions.Require(true, text, "none that is known")
 	}
 	found := actions.Require(false, text, "not all writes of "+c.node.Name+" were saved. "+prose.Sentence(missed))
-	harm := "galeratop salvage will lack those writes, and no copy is kept."
+	lacks := "Some writes of " + c.node.Name + " are not saved for galeratop salvage"
+	harm := lacks + ", and no copy is kept."
 	if c.subject.row.copies || c.subject.order.Copied {
-		harm = "galeratop salvage will lack those writes. Their rows are then only in the copy of the data."
+		harm = lacks + ". Their rows are then only in the copy of the data."
 	}
 	found.Waivers = []actions.Waiver{{Words: loss.UnsavedWords(c.node.Name), Risk: harm, Deliberate: true}}
 	return found.RefusedAs(loss.CodeUnsaved)
 }
 
-// describeLoss says what the plan's SST costs. A recovery says above this which writes those are.
+// describeLoss says what the plan's SST costs.
 func (c *hostCase) describeLoss(p *actions.Plan) {
 	switch v := c.loss(); v.Kind {
 	case loss.Nothing:
 		say(p, c.node.Name+" loses nothing, since "+v.Why+".")
 		return
 	case loss.Writes:
-		risk.Add(p, "Writes that only "+c.node.Name+" has are lost, but saved for galeratop salvage.")
+		risk.AddLoss(p, "Writes that only "+c.node.Name+" has are lost.")
+		if c.reading().Unsaved == "" {
+			say(p, "The writes that only "+c.node.Name+" has are saved for galeratop salvage.")
+		}
 	case loss.Restored:
-		risk.Add(p, "What was restored on "+c.node.Name+" is lost, since "+v.Why+".")
+		risk.AddLoss(p, "What was restored on "+c.node.Name+" is lost, since "+v.Why+".")
 	default:
-		risk.Add(p, c.node.Name+" may have data that the cluster lacks, since "+v.Why+".")
+		risk.AddLoss(p, c.node.Name+" may have data that the cluster lacks, since "+v.Why+".")
 	}
 	if tables := c.ownTables(); tables != "" {
 		risk.Add(p, tables)

@@ -121,7 +121,8 @@ func (c *hostCase) addLastStart(p *actions.Plan) {
 	if !c.cures(a) {
 		check = actions.Unproven(text, a.String()).RefusedAs(CodeStartFailed)
 		if first := c.subject.initial; first != nil && first.State != nil && first.LogMark() == c.reading().LogMark() {
-			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: prose.Join(RetryRisk, a.Cure())}}
+			risk := prose.Join("If the cause is still there, "+RetryRisk, a.Cure())
+			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: risk}}
 		} else {
 			check.Verdict, check.Code, check.Evidence = actions.Failed, actions.CodeChangedByOther,
 				"it has failed again since, because "+a.String()

@@ -9,6 +9,12 @@ func Add(p *actions.Plan, texts ...string) {
 	p.Effects, p.Risks = append(p.Effects, texts...), append(p.Risks, texts...)
 }
 
+// AddLoss adds the risk that says which data is lost.
+func AddLoss(p *actions.Plan, text string) {
+	Add(p, text)
+	p.Loss = text
+}
+
 // AddUnknown adds a risk that cannot be checked.
 func AddUnknown(p *actions.Plan, texts ...string) {
 	p.Unknowns, p.Risks = append(p.Unknowns, texts...), append(p.Risks, texts...)

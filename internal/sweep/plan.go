@@ -142,7 +142,7 @@ func (v *Survey) addIdleEffects(p *actions.Plan) {
 		p.Effects = append(p.Effects, "The admin port of "+v.Origin.Balancer+" closes them, which frees its pool.")
 	}
 	if !v.Broad {
-		p.Effects = append(p.Effects, "+ also closes the idle connections from other hosts.")
+		p.Effects = append(p.Effects, "The key + also closes the idle connections from other hosts.")
 	}
 	if v.originsErr != nil {
 		why := mark.Message(model.Printable(v.originsErr.Error(), 200))

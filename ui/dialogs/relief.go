@@ -67,7 +67,7 @@ func (m *RunMode) waitersRelief(s *console.Console) (draw.Style, string) {
 	}
 	switch {
 	case left == 0:
-		return s.St.Ok, "No client waits any more, of the " + phrase.Int(int64(len(waiters))) + " that did."
+		return s.St.Ok, "No client waits any more. " + phrase.Number(len(waiters), "client was", "clients were") + " waiting."
 	case now.At.Sub(m.Run.Until) < settles:
 		return s.St.Dim, "Watching whether the waiting clients go on."
 	}

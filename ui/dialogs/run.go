@@ -213,8 +213,6 @@ func (m *RunMode) outcome() string {
 		return r.Overall.Text
 	case r.Cancelled:
 		return "The remaining steps are cancelled. What was already sent to a server cannot be recalled."
-	case r.Overall.Text != "" || r.Plan.Verify == "":
-		return r.Overall.Text
 	}
 	return m.Run.Plan.Verify
 }

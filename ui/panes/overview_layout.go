@@ -119,3 +119,11 @@ func (r *reserve) rows(needed int, now time.Time, held bool) int {
 	}
 	return r.kept
 }
+
+// Graphs renders only the charts, for a screen that takes the place of the pane.
+func (o *Overview) Graphs(width, height int) []string {
+	if !anySample(o.e.Snap) {
+		return nil
+	}
+	return chartLines(o.e, width, height)
+}

@@ -15,6 +15,7 @@ import (
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
@@ -156,8 +157,10 @@ func forTypedAnswer(q *steps.Question) interaction {
 	switch {
 	case q.Need == steps.NeedGo:
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
+	case q.Need == steps.NeedSide:
+		prompt = capital(q.Text) + " (" + phrase.Or(q.Answers) + ") and Enter:"
 	case q.Words == "":
-		prompt = capital(q.Text) + " (" + strings.Join(q.Answers, " or ") + ") and Enter:"
+		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter:"
 	case q.Dead && len(q.Answers) > 0: // the one that stands for all
 		prompt = "Type " + q.Answers[0] + " and Enter:"
 	}

@@ -24,12 +24,30 @@ func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 		b.Word = "Question"
 	}
 	p := s.PlanPage(b.Width, false)
-	lostIsCut := w.question(s, p, max(2, height/3))
-	return w.around(s, b.Draw(s.Kit, p.Lines()), lostIsCut, width, height)
+	left := w.question(s, p, max(2, height/3))
+	return w.around(s, b.Draw(s.Kit, p.Lines()), left, width, height)
 }
 
-// around draws the screen of the procedure around the box of its step, which gets its room first.
-func (w *Walkthrough) around(s *console.Console, stepBox []string, lostIsCut bool, width, height int) []string {
+// leftOut is what the box of a step has no room for.
+type leftOut struct{ losses, effects bool }
+
+// grapher is the pane whose graphs stay in view during a procedure.
+type grapher interface {
+	Graphs(width, height int) []string
+}
+
+// around draws the screen of the procedure around the box of its step, below the graphs if there is room for them.
+func (w *Walkthrough) around(s *console.Console, stepBox []string, left leftOut, width, height int) []string {
+	const graphLines, leastAroundBox = 8, 20
+	var graphs []string
+	if overview, ok := s.Panes[0].(grapher); ok && height-len(stepBox) >= graphLines+leastAroundBox {
+		graphs = overview.Graphs(width, graphLines)
+	}
+	return slices.Concat(graphs, w.procedure(s, stepBox, left, width, height-len(graphs)))
+}
+
+// procedure draws the steps and their reasons. The box of the present step gets its room first.
+func (w *Walkthrough) procedure(s *console.Console, stepBox []string, left leftOut, width, height int) []string {
 	e, m, detail := &s.Env, w.shown(), ""
 	if m != nil && w.progress(m) != w.title {
 		detail = w.progress(m)
@@ -50,11 +68,11 @@ func (w *Walkthrough) around(s *console.Console, stepBox []string, lostIsCut boo
 		return append(head.Lines(), e.Output(w.output, width, room)...)
 	}
 	p := e.PlanPage(width, height >= console.RoomyHeight)
-	if lostIsCut {
+	if left.losses {
 		p.List("What is lost", e.St.Warn, losses(m)...)
 	}
 	if m != nil {
-		w.reasons(s, p, m, room)
+		w.reasons(s, p, m, left, room)
 	}
 	if first > 0 {
 		w.doneSteps(e, p.Heading("Done before"), 0, first)
@@ -74,7 +92,7 @@ func (w *Walkthrough) scrollToMarked(lines, room int) {
 }
 
 // reasons adds what the step rests on. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
-func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move, height int) {
+func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move, left leftOut, height int) {
 	e := &s.Env
 	if byTurns(m) {
 		p.Add(turnTable(s, m.Turns, p.Width)...)
@@ -90,14 +108,20 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 	}
 	sides(e, p, m.Sides)
 	heading, found := "What will happen", m.Found
-	if m.Kind == steps.Done {
+	switch m.Kind {
+	case steps.Done:
 		heading = "Left for you"
+	case steps.Refused:
+		heading = "What to do"
 	}
 	if !p.Wide() && len(m.Turns) > 0 {
 		found = slices.DeleteFunc(slices.Clone(found), func(f model.Evidence) bool { return slices.Contains(m.Routine, f) })
 	}
 	p.Columns(func(words *console.Page) {
-		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block()).List(heading, e.St.Text, m.Will...)
+		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block())
+		if left.effects {
+			words.List(heading, e.St.Text, m.Will...)
+		}
 		if !p.Wide() {
 			w.byHand(e, p, m.ByHand)
 		}
@@ -112,11 +136,11 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 	}
 }
 
-func lossSign(e *console.Env, m *steps.Move) string {
+func lossLines(e *console.Env, p *console.Page, m *steps.Move) *console.Page {
 	if slices.Equal(m.Lost, []string{risk.None}) {
-		return ""
+		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, risk.None)
 	}
-	return e.G.Level[2] + " "
+	return p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, prose.Join(losses(m)...))
 }
 
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
@@ -189,19 +213,21 @@ func (w *Walkthrough) byHand(e *console.Env, p *console.Page, commands []steps.M
 	}
 }
 
-// question adds the step's title, its losses and the prompt, each message in about limit lines. It reports whether the
-// losses had to be cut.
-func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (lostIsCut bool) {
+// question adds the parts of a plan's form in their order: the step's title, its losses, what the answer does, and the
+// prompt. Each message gets about limit lines.
+func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) leftOut {
 	e, m, t := &s.Env, w.shown(), w.interaction(s)
-	brief := func(st draw.Style, text string) (cut bool) {
-		lines := p.Part(p.Width).Say(st, text).Lines()
+	left := leftOut{effects: true}
+	add := func(part *console.Page) (cut bool) {
+		lines := part.Lines()
 		cut = len(lines) > limit+1
 		if cut {
-			lines = append(lines[:limit], e.Line(p.Width).To(1).Put(st, e.G.Ellipsis).String())
+			lines = append(lines[:limit], e.Line(p.Width).To(1).Put(e.St.Dim, e.G.Ellipsis).String())
 		}
 		p.Add(lines...)
 		return cut
 	}
+	brief := func(st draw.Style, text string) { add(p.Part(p.Width).Say(st, text)) }
 	if w.changed != "" && w.busy == "" {
 		text := " The next step has changed. It was: " + w.changed
 		if m != nil && m.Title == w.changed {
@@ -211,7 +237,12 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)
-		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, lossSign(e, m)+prose.Join(losses(m)...))
+		left.losses = len(losses(m)) > 0 && add(lossLines(e, p.Part(p.Width), m))
+		effects := p.Part(p.Width).Bullets(e.St.Text, m.Will...)
+		if m.Kind == steps.Ask && len(m.Sides) == 0 && p.Height()+effects.Height() <= min(limit+2, formLines) {
+			p.Put(effects.Block())
+			left.effects = false
+		}
 	}
 	brief(e.St.Accent, progress.Line(s.Latest, p.Width-2))
 	brief(e.St.Crit, w.errText)
@@ -224,8 +255,11 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 	default:
 		p.Banner(e.St.Alert, t.prompt)
 	}
-	return lostIsCut
+	return left
 }
+
+// formLines is the most that a usual form has before its question.
+const formLines = 12
 
 var kindNames = map[steps.Kind]string{steps.Done: "Done: ", steps.Refused: "Refused: "}
 

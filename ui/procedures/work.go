@@ -1,6 +1,7 @@
 package procedures
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/galeratop/galeratop/ui/console"
@@ -128,7 +129,11 @@ func (w *Walkthrough) started(s *console.Console, m *steps.Move, run steps.Run) 
 		run.Cancel()
 	}
 	g := w.guide
-	r := &console.Running{Plan: m.Plan, Job: run, Began: s.Now(), Steps: make([]actions.Progress, len(m.Plan.Steps)), KeepOutput: true}
+	plan := *m.Plan
+	plan.Title = cmp.Or(m.Title, plan.Title) // as it was confirmed
+	r := &console.Running{
+		Plan: &plan, Job: run, Began: s.Now(), Steps: make([]actions.Progress, len(plan.Steps)), KeepOutput: true,
+	}
 	r.OnEnd = func() tea.Msg {
 		g.Ended(m, run.Result(), run.Readings())
 		return Continuation(w.finished)

@@ -302,7 +302,7 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	scene.Checksums(t, c, "votes.t")
 	whole := &scene.Person{}
 	if err := whole.Recovers(t, c, inprocess.Recover{Dry: true}); err != nil ||
-		!strings.Contains(whole.Text(), "DONE         The cluster is complete: db1, db2 and db3") {
+		!strings.Contains(whole.Text(), "DONE         The cluster is complete. db1, db2 and db3") {
 		t.Errorf("%v\n%s", err, whole.Text())
 	}
 	if got := three.Transfer(); got != "SST" {

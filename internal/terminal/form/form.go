@@ -78,7 +78,7 @@ func Of(p *actions.Plan, lost ...string) Form {
 	}
 	if len(p.Steps) > 0 {
 		f.Risks = risks(p, lost)
-		f.Summary = append(f.Summary, linesOf(Effect, p.Effects, f.Risks)...)
+		f.Summary = append(f.Summary, linesOf(Effect, p.Effects, slices.Concat(f.Risks, p.Risks))...)
 	}
 	f.Summary = append(f.Summary, linesOf(LeftOut, ByReason(p.Excluded), []string{p.Refused})...)
 	f.Commands = linesOf(Route, []string{p.Route}, nil)
@@ -98,9 +98,11 @@ func Of(p *actions.Plan, lost ...string) Form {
 	return f
 }
 
-// risks includes the harm that the person has accepted on the way to this question.
+// risks includes the harm that the person has accepted on the way to this question. A loss is said once.
 func risks(p *actions.Plan, lost []string) (all []string) {
-	texts := slices.Concat(lost, p.Risks)
+	saysLoss := len(lost) > 0 && !slices.Contains(lost, risk.None)
+	isRepeated := func(text string) bool { return saysLoss && text == p.Loss }
+	texts := slices.Concat(lost, slices.DeleteFunc(slices.Clone(p.Risks), isRepeated))
 	for _, c := range p.Checks {
 		for _, w := range c.Waivers {
 			if c.Verdict == actions.Waived && w.Deliberate {
