@@ -156,8 +156,8 @@ func TestEveryRoleCanBeReadOnAnUnknownBackgroundAndInSixteenColours(t *testing.T
 				for _, grey := range greys {
 					front := shown(s.Foreground, color.Gray{255 - grey}, s.Bold, palette)
 					least := least
-					if isState := r == OK || r == Warn || r == Crit || r == Literal; isState && theme == neutral {
-						least = map[uint8]float64{0: 5.3, 255: 2.9}[grey] // vivid on black, and still legible on white
+					if isVivid := r == Warn || r == Crit || r == Literal; isVivid && theme == neutral {
+						least = map[uint8]float64{0: 5.3, 255: 3.75}[grey] // of the 256 colours, none is better on both
 					}
 					if c := contrast(front, shown(s.Background, color.Gray{grey}, false, palette)); c < least {
 						t.Errorf("%s in %s on %d: %s has a contrast of %.1f", theme.Name, terminal, grey, r, c)
