@@ -224,8 +224,8 @@ func (k *killPlanner) prepare(n *model.Node) {
 	}
 }
 
-// killStatement returns the KILL that a plan shows. On MariaDB it names the query ID, so that it cannot hit a
-// later query of the same session.
+// killStatement returns the KILL that a plan shows. On MariaDB it names the query ID, which the server refuses
+// once a later query of the same session is under way.
 func killStatement(kind Kind, n *model.Node, p *model.Process) string {
 	switch maria := n.Sample.Server.Flavour == model.FlavourMariaDB; {
 	case kind == Connection:
