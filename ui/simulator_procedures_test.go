@@ -128,7 +128,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		s.shows("Full crash: no node is in the cluster", "Read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
-		s.shows("1  Mark db", "3  Start the server")
+		s.shows("1  Bootstrap the cluster from db", "3  Start db")
 		s.shows("Done: The cluster is complete. db1, db2 and db3 are Synced").Press("Esc").
 			shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.

@@ -102,7 +102,7 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 				}
 				plans = []*actions.Plan{
 					mustRun(c, "db2", "drain", "", "wants no clients"),
-					mustRun(c, "db3", "drain-kill", "", "All 2 steps are done"),
+					mustRun(c, "db3", "drain-kill", "", "All steps are done"),
 				}
 				for _, p := range plans {
 					mustUndo(c, p)
@@ -158,7 +158,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Hang, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
-		mustRun(c, "db3", "evict", "", "All 2 steps are done")
+		mustRun(c, "db3", "evict", "", "All steps are done")
 		if err := sim.Do(demo.Action{Do: demo.Resume, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
