@@ -170,7 +170,7 @@ func lockedChange(i int, a, b, c *model.Node) {
 		stuck(n, 3, t)
 	}
 	modeltest.AddThreads(a, model.Process{
-		ID: 42, User: "report", Host: "web1", DB: "shop", Command: "Sleep",
+		ID: 42, User: "backup", Host: "web1", DB: "shop", Command: "Sleep",
 		Time: t + 9*time.Second,
 	},
 		model.Process{ID: 43, User: "app", Host: "web1", Command: "Sleep", Time: t + time.Second})

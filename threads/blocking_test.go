@@ -315,7 +315,8 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 		"a pool":                            {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 900)}, 0, 0},
 		"asleep too short":                  {[]model.Process{waiter, sleeper(5, 3)}, 0, 0},
 		"the only one, beside this console": {[]model.Process{waiter, sleeper(99, 22), sleeper(6, 900)}, 0, 6},
-		"an account of its own":             {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 30), alone("dba", 7)}, 0, 7},
+		"an account of its own":             {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 30), alone("dba", 7)}, 0, 0},
+		"an account for backups":            {[]model.Process{waiter, sleeper(5, 25), alone("backup", 7)}, 0, 7},
 		"a person who has only logged in": {
 			[]model.Process{waiter, sleeper(5, 25), {ID: 7, User: "alice", Command: "Sleep", Time: time.Minute}}, 0, 0,
 		},

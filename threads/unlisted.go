@@ -122,15 +122,16 @@ func namesTable(names []string, object string) bool {
 var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE", "LOCK BINLOG"}
 
 // likelyHolder guesses which client blocks the others, by a sign of its own: its statement, its transaction or its
-// account. It returns nil if no client has the best sign alone. How long one has been idle is no sign, since a pool's
-// sessions are idle for any time.
+// account for backups. It returns nil if no client has the best sign alone. How long one has been idle is no sign,
+// since a pool's sessions are idle for any time. Neither is an account of its own, which any bystander may have.
 func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	waited := longestWait(n.Sample.Processes.Rows)
 	clients := slices.DeleteFunc(slices.Clone(rows), func(p *model.Process) bool {
 		return p.System() || WaitsForLock(p) || OfConsole(p, n.Sample)
 	})
 	sleeps := func(p *model.Process) bool { return p.Idle() && p.Time+time.Second >= waited }
-	standsOut := cmp.Or(aloneInAccount(rows, clients, sleeps), onlyClientLeft(clients, sleeps))
+	backsUp := func(p *model.Process) bool { return sleeps(p) && job.Of(n.Sample, p) != nil }
+	standsOut := cmp.Or(only(clients, backsUp), onlyClientLeft(clients, sleeps))
 	if slices.ContainsFunc(rows, waitsForServerLock) { // taking that lock ends a transaction, so an open one is no sign
 		flushed := only(clients, func(p *model.Process) bool { return sleeps(p) && hasFlushed(n, p) })
 		return cmp.Or(job.LockSession(n.Sample), flushed, only(clients, takesLocks), standsOut)
@@ -143,20 +144,6 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 		return cmp.Or(cmp.Or(signs...), only(clients, inTransaction))
 	}
 	return cmp.Or(cmp.Or(signs...), standsOut)
-}
-
-// aloneInAccount returns the one sleeping client that is the only session of its account, or nil.
-func aloneInAccount(rows, clients []*model.Process, sleeps func(*model.Process) bool) *model.Process {
-	sessions := map[string]int{}
-	for _, p := range rows {
-		sessions[p.User]++
-	}
-	waitsForTable := func(p *model.Process) bool { return kindByState(p) == model.LockMetadata }
-	tableIsLocked := slices.ContainsFunc(rows, waitsForTable) && !slices.ContainsFunc(rows, waitsForServerLock)
-	return only(clients, func(p *model.Process) bool {
-		usesTables := p.DB != "" // a person who has merely logged in has chosen no schema
-		return sleeps(p) && sessions[p.User] == 1 && (usesTables || !tableIsLocked)
-	})
 }
 
 // onlyClientLeft returns the one client that does not wait for the group, if it sleeps.
