@@ -54,7 +54,7 @@ func mayKeepOut(list string, n *model.Node) bool {
 	if id := n.Status().GcommUUID; strings.Trim(id, "0-") != "" {
 		return slices.Contains(strings.Split(list, ","), id)
 	}
-	return !n.Synced() && mayBeListed(n, list)
+	return judge.StandingOf(n).Place == clue.Evicted || (!n.Synced() && mayBeListed(n, list))
 }
 
 // droppedUnawares finds a node that the group has gone on without, and that still reports the view from before.
@@ -93,7 +93,8 @@ func explainEviction(v *rule.View, n *model.Node, f *model.Finding) {
 		return
 	}
 	list, own := witnesses[0].Status().EVSEvictList, n.Status().GcommUUID
-	proven := slices.Contains(strings.Split(list, ","), own)
+	isListed := slices.Contains(strings.Split(list, ","), own)
+	proven := isListed || judge.StandingOf(n).Place == clue.Evicted
 	if !proven && strings.Trim(own, "0-") != "" {
 		return
 	}
@@ -110,7 +111,9 @@ func explainEviction(v *rule.View, n *model.Node, f *model.Finding) {
 		return
 	}
 	f.Title, f.Rivals = n.Name+" was evicted from the cluster, and does not rejoin by itself", nil
-	f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_gcomm_uuid", own))
+	if isListed {
+		f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_gcomm_uuid", own))
+	}
 	f.Why = "It answered late too often (evs.auto_evict), or somebody evicted it. The others now ignore its ID."
 	step.Set(f, step.Harmless(
 		"Unless it was evicted by hand, first check its link and the load of its host.", useRecovery))

@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -17,6 +18,9 @@ func (m *Standings) Note(s *model.Snapshot) {
 	next := make(map[string]clue.Standing, len(s.Nodes))
 	for _, n := range s.Nodes {
 		now, before := Locate(s, n), m.last[n.ID]
+		if before.Place == clue.Evicted && hasLeftSince(n, before.Since) {
+			now = before
+		}
 		now.Since = s.At
 		if before.Place == now.Place {
 			now.Since = before.Since
@@ -24,6 +28,16 @@ func (m *Standings) Note(s *model.Snapshot) {
 		n.Found.Standing, next[n.ID] = now, now
 	}
 	m.last = next
+}
+
+// hasLeftSince reports whether a server that ran at some time has left its group. One that learns of its eviction does
+// that, and drops the ID which was the proof.
+func hasLeftSince(n *model.Node, at time.Time) bool {
+	status := n.Status()
+	if n.Sample == nil || !strings.EqualFold(status.ClusterStatus, model.Disconnected) {
+		return false
+	}
+	return time.Duration(status.Uptime.V)*time.Second > n.Sample.At.Sub(at)
 }
 
 // StandingOf returns where a node stands. In a snapshot that no diagnosis has seen, as in an old recording, it goes

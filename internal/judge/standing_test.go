@@ -39,3 +39,25 @@ func TestEachPlaceIsToldApart(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEvictedServerStaysEvictedUntilItIsRestarted(t *testing.T) {
+	var standings judge.Standings
+	for second, now := range []struct {
+		id, status string
+		uptime     int64
+		want       clue.Place
+	}{
+		{"4711", "non-Primary", 100, clue.Evicted},
+		{"", model.Disconnected, 101, clue.Evicted},
+		{"", model.Disconnected, 1, clue.Outside},
+	} {
+		nodes, at := modeltest.Healthy(second), time.Unix(int64(second), 0)
+		n, status := nodes[0], &nodes[0].Sample.Status
+		n.Listed, n.Sample.At, nodes[1].Sample.Status.EVSEvictList = false, at, "4711"
+		status.GcommUUID, status.ClusterStatus, status.Uptime = now.id, now.status, model.N(now.uptime)
+		standings.Note(&model.Snapshot{At: at, Nodes: nodes})
+		if got := judge.StandingOf(n).Place; got != now.want {
+			t.Errorf("after %d s: want %s, got %s", second, now.want, got)
+		}
+	}
+}
