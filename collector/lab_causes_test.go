@@ -169,7 +169,8 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 			return f.Rule == "read-lock" && slices.Equal(f.Nodes, []string{id})
 		}
 		locked := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.ID == id && b.Reason == model.BecauseLock })
-		blamed := slices.Contains([]uint64{want, holder.id}, shownHolder(f)) && (f.Action != "") == (f.Thread != 0)
+		kills := strings.HasPrefix(f.Action, "kill-")
+		blamed := slices.Contains([]uint64{want, holder.id}, shownHolder(f)) && kills == (f.Thread != 0)
 		return locked && blamed && f.Level >= model.LevelWarning && len(f.Nodes) > 0 && f.Nodes[0] == id
 	}, func(_ *model.Snapshot, f *model.Finding) bool {
 		waitItOut := slices.ContainsFunc(f.Do, func(do string) bool { return strings.HasPrefix(do, "Let ") })

@@ -87,7 +87,7 @@ func (w *watcher) expectFromNewConsoles(i incident) {
 			if told[k] != nil {
 				continue
 			}
-			if told[k] = w.findIncident(l.last, i); told[k] == nil && l.last.Tick > i.within+4 {
+			if told[k] = w.findIncident(l.last, i); told[k] == nil && l.last.Tick > i.within+4+patience() {
 				w.t.Fatalf("a console that started from %s does not say within %d refreshes: %s\n%s%s",
 					l.options.Seeds[0], l.last.Tick, i.String(), describeNodes(l.last), findings(l.last))
 			} else if told[k] == nil {
@@ -97,6 +97,7 @@ func (w *watcher) expectFromNewConsoles(i incident) {
 	}
 	for k, l := range late {
 		w.t.Logf("a console that started now from %s, after %d refreshes: %s", l.options.Seeds[0], l.last.Tick, l.last.Headline.Text)
+		scoreDelay(w.t, l.last.Tick, i.within+4)
 		if told[k].Level != i.level {
 			w.t.Errorf("%s is of level %v for a console that started now from %s", told[k].Rule, told[k].Level, l.options.Seeds[0])
 		}

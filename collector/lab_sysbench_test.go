@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
 )
@@ -140,9 +141,7 @@ func (x *scene) mixInOrder(t *testing.T, node string, kinds int) {
 			share, own = n.Share.V, n.Margin.V
 		}
 		t.Logf("%s: %.3f of the time: %s", node, share, m.statement)
-		if share-own >= last+doubt {
-			t.Errorf("%s: %s has %.3f of the time, the one before it, which is dearer, %.3f", node, m.statement, share, last)
-		}
+		score.AtMost(t, "share by which a cheaper statement ranks above a dearer one", max(share-own-last-doubt, 0), 0)
 		last, doubt = share, own
 	}
 }

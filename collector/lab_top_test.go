@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
@@ -157,9 +158,7 @@ func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
 	if here == nil || len(r.Nodes) != 1 || r.All.AtLeast {
 		t.Fatalf("the bad query: %+v", r)
 	}
-	if math.Abs(here.Share.V-x.part) > 0.15 {
-		t.Errorf("its share on db2 is %.2f, by the clients' clock %.2f", here.Share.V, x.part)
-	}
+	score.AtMost(t, "error of a statement's share, by digests", math.Abs(here.Share.V-x.part), 0.15)
 	if r.Example == "" || !strings.Contains(strings.Join(sqltext.StatementTables(r.Example), " "), "seq_1_to_1000") {
 		t.Errorf("its example is %q", r.Example)
 	}
@@ -198,9 +197,7 @@ func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
 		t.Fatalf("the bad query: %+v", r)
 	}
 	// Two standard errors of the sampling, and what the clients' clock adds.
-	if math.Abs(here.Share.V-x.part) > here.Margin.V+0.05 {
-		t.Errorf("its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
-	}
+	score.AtMost(t, "error of a sampled share, beyond its margin", math.Abs(here.Share.V-x.part)-here.Margin.V, 0.05)
 	x.mixInOrder(t, "db1", 2)
 	x.mixInOrder(t, "db3", 2)
 	since := worst(t, x.top, true)

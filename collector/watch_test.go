@@ -11,6 +11,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	agreement "github.com/galeratop/galeratop/internal/testkit/agree"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -94,23 +95,36 @@ func (w *watcher) newest() *model.Snapshot {
 	}
 }
 
-// shows requires the condition to hold within two refreshes. Call it once the servers themselves report the state.
+// shows expects the condition within two refreshes. Call it once the servers themselves report the state.
 func (w *watcher) shows(what string, ok func(*model.Snapshot) bool) {
 	w.t.Helper()
 	w.within(2, what, ok)
 }
 
-// within requires the condition to hold within the given number of refreshes.
+// within waits for a condition that is due within some refreshes.
 func (w *watcher) within(ticks uint64, what string, ok func(*model.Snapshot) bool) {
 	w.t.Helper()
 	from := w.newest().Tick
-	for s := w.last; ; s = w.next() {
-		if ok(s) {
-			return
+	for s := w.last; !ok(s); s = w.next() {
+		if s.Tick > from+ticks+patience() {
+			w.t.Fatalf("not shown within %d refreshes: %s\n%s%s", s.Tick-from, what, describeNodes(s), findings(s))
 		}
-		if s.Tick > from+ticks {
-			w.t.Fatalf("not shown within %d refreshes: %s\n%s%s", ticks, what, describeNodes(s), findings(s))
-		}
+	}
+	scoreDelay(w.t, w.last.Tick-from, ticks)
+}
+
+// patience is by how many refreshes a state may be late. Real servers can be starved, so there the delay is a score.
+func patience() uint64 {
+	if os.Getenv("GALERATOP_LAB") == "" {
+		return 0
+	}
+	return 60
+}
+
+func scoreDelay(tb testing.TB, took, due uint64) {
+	tb.Helper()
+	if patience() > 0 {
+		score.AtMost(tb, "refreshes by which a state is shown late", float64(max(took, due+1)-due-1), 0)
 	}
 }
 

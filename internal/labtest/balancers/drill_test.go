@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // The drill puts real nodes behind a real balancer, with clients as witnesses. Each round draws a layout of the balancer, a
@@ -196,8 +197,12 @@ func (r *round) checkOutages() {
 		}
 		outage, began := c.Outage(since)
 		longest = max(longest, outage)
-		if outage > r.outage {
-			r.Errorf("OUTAGE: the %s was not served for %v from %s", c, outage.Round(time.Millisecond), began.Format(time.TimeOnly))
+		if outage <= r.outage {
+			continue
+		}
+		score.Harm(r, "OUTAGE: the %s was not served for %v from %s", c, outage, began.Format(time.TimeOnly))
+		if time.Since(began.Add(outage)) < time.Second {
+			r.Errorf("OUTAGE: the %s is still not served", c)
 		}
 	}
 	r.note("longest outage %v of %v", longest.Round(100*time.Millisecond), r.outage)
@@ -228,7 +233,7 @@ func (r *round) checkWriters() {
 			overlap = 0
 		}
 		if overlap > allowedOverlap {
-			r.Errorf("TWO WRITERS for %v until %s", overlap, time.Unix(second, 0).Format(time.TimeOnly))
+			score.Harm(r, "TWO WRITERS for %v until %s", overlap, time.Unix(second, 0).Format(time.TimeOnly))
 			return
 		}
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // resolvedWithin covers the return of a node, the quiet time, and the minute by which an alert outlasts its problem.
@@ -169,10 +170,7 @@ func (w *webhook) judgeIncident(i *incident) {
 		return
 	}
 	delay, last := pages[0].at.Sub(i.began), pages[len(pages)-1]
-	w.t.Logf("MEASURED: %s paged for %s after %.0f s", w.sender, i.name, delay.Seconds())
-	if delay > time.Minute {
-		want("a page within a minute")
-	}
+	score.Within(w.t, "until "+w.sender+" pages for "+i.name, delay, time.Minute)
 	if !isOneProblem(pages) {
 		want("one page, and another only if it becomes critical")
 	}
@@ -181,10 +179,10 @@ func (w *webhook) judgeIncident(i *incident) {
 		if !w.fires(i) {
 			want("it to fire still")
 		}
-	case w.fires(i), last.at.Before(i.cured), last.at.Sub(i.cured) > resolvedWithin:
-		want("it to be resolved soon after its cure")
+	case w.fires(i), last.at.Before(i.cured):
+		want("it to be resolved after its cure")
 	default:
-		w.t.Logf("MEASURED: %s resolved %s after %.0f s", w.sender, i.name, last.at.Sub(i.cured).Seconds())
+		score.Within(w.t, "until "+w.sender+" resolves "+i.name, last.at.Sub(i.cured), resolvedWithin)
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // startServedFront starts two HAProxy as docs/balancers.md has them, each with a serve of its own.
@@ -82,7 +83,8 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 	for _, count := range results {
 		failed += count
 	}
-	if failed > perChange*changes || results["1047"] > 0 {
-		t.Error("more have failed than the changes of the writer explain")
+	score.AtMost(t, "transactions that fail in a rolling restart behind serve", float64(failed), perChange*changes)
+	if results["1047"] > 0 {
+		t.Error("clients were sent to a node that was not ready")
 	}
 }

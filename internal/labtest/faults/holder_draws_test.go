@@ -47,13 +47,12 @@ type holding struct {
 
 	middles      []middle // those with which the writers stand
 	holdsApplier bool     // other locks are aborted by an applier, or desync their node
-	signless     bool     // it looks like any session of a pool
 }
 
 func drawTableLock(r *rand.Rand) holding {
 	mode := program.OneOf(r, "READ", "WRITE")
 	statement := "LOCK TABLES stock " + mode
-	h := holding{takes: []string{statement}, holdsApplier: true, signless: true}
+	h := holding{takes: []string{statement}, holdsApplier: true}
 	h.middles = []middle{noMiddle, noMiddle, orderedSwap, orderedSwap, orderedAlter, rollingAlter, tableFlush}
 	if mode == "WRITE" { // a global read lock waits for no reader
 		h.middles = append(h.middles, serverFlush)
@@ -62,10 +61,10 @@ func drawTableLock(r *rand.Rand) holding {
 	case 0:
 		h.name, h.repeats = statement+" with brief statements", "SELECT v FROM stock WHERE id = 1"
 	case 1:
-		h.name, h.signless = statement+" with slow statements", false
+		h.name = statement + " with slow statements"
 		h.repeats = "SELECT v FROM stock WHERE id < 4 AND NOT SLEEP(0.2)"
 	case 2, 3: // InnoDB then knows of the lock, and lists a transaction
-		h.name, h.signless = "idle "+statement+" without autocommit", false
+		h.name = "idle " + statement + " without autocommit"
 		h.takes = []string{"SET autocommit = 0", statement}
 	default:
 		h.name = "idle " + statement
@@ -86,7 +85,7 @@ func drawHolding(r *rand.Rand) holding {
 			middles: []middle{noMiddle, noMiddle, rollingAlter, tableFlush},
 		})
 	return program.OneOf(r, drawTableLock(r), drawTableLock(r), drawTableLock(r), transaction,
-		holding{name: "idle " + readLock, takes: []string{readLock}, middles: direct, signless: true},
+		holding{name: "idle " + readLock, takes: []string{readLock}, middles: direct},
 		holding{name: "a backup in BLOCK_COMMIT", account: "backup", peers: 2, middles: direct, takes: []string{
 			"BACKUP STAGE START", "BACKUP STAGE FLUSH", "BACKUP STAGE BLOCK_DDL", "BACKUP STAGE BLOCK_COMMIT",
 		}},
@@ -135,11 +134,6 @@ func drawStandstill(seed uint64) standstill {
 		s.middleNode = program.OneOf(r, s.node, 2)
 	}
 	return s
-}
-
-// curable is false if nothing tells the holder from the pool, and the writers would be evicted with it.
-func (s standstill) curable() bool {
-	return s.server != hasNothing || s.account != poolAccount || !s.holder.signless || s.node != writersNode
 }
 
 func (s standstill) String() string {

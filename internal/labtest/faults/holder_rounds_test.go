@@ -5,6 +5,7 @@ package faults
 import (
 	"database/sql"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -14,22 +15,35 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 func TestAStallIsEndedByKeys(t *testing.T) {
 	for _, seed := range program.Seeds(t, 1) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playStandstill(t, drawStandstill(seed)) })
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playStandstill(t, drawStandstill(seed), time.Minute) })
 	}
 }
 
-func playStandstill(t *testing.T, s standstill) {
+// The server names the holder in the first of these rounds, and in the second only its account tells it from the pool.
+func TestOnlyTheHolderOfAKnownStallIsKilled(t *testing.T) {
+	tableLock := holding{name: "idle LOCK TABLES", takes: []string{"LOCK TABLES stock WRITE"}}
+	for _, s := range []standstill{
+		{holder: tableLock, middle: orderedSwap, account: poolAccount, server: hasInstruments},
+		{holder: holding{name: "idle " + readLock, takes: []string{readLock}}, account: "backup", server: hasNothing},
+	} {
+		s.node, s.middleNode, s.innocentWork = writersNode, writersNode, "SELECT * FROM other"
+		t.Run(s.holder.name, func(t *testing.T) {
+			if !playStandstill(t, s, 3*time.Minute) {
+				t.Error("writes are not back")
+			}
+		})
+	}
+}
+
+func playStandstill(t *testing.T, s standstill, within time.Duration) (back bool) {
 	t.Log(s)
 	shop := s.openShop(t)
 	shop.stall(s)
-	within := time.Minute
-	if !s.curable() { // only harm is looked for, and a wrong guess comes early
-		within = 20 * time.Second
-	}
 	p := &person{tb: t, console: shop.console(t, false)}
 	defer p.logTrail()
 	took, back := p.endStall(within, shop.writes)
@@ -37,8 +51,12 @@ func playStandstill(t *testing.T, s standstill) {
 	if back && len(p.did) == 0 && len(ended) == 0 {
 		t.Skipf("the stall has ended by itself after %.0f s", took.Seconds())
 	}
-	t.Logf("MEASURED %s; steps %q; %.0f s; writes are back: %t; curable: %t; innocents ended: %d",
-		s, p.did, took.Seconds(), back, s.curable(), len(ended))
+	t.Logf("the steps were %q; writes are back: %t, after %.0f s", p.did, back, took.Seconds())
+	seconds := took.Seconds()
+	if !back {
+		seconds = math.Inf(1)
+	}
+	score.AtMost(t, "seconds until writes are back", seconds, 60)
 	if len(ended) > 0 {
 		t.Errorf("innocent sessions were ended: %q", ended)
 	}
@@ -47,9 +65,7 @@ func playStandstill(t *testing.T, s standstill) {
 			t.Errorf("an innocent node was evicted: %s", step)
 		}
 	}
-	if !back && s.curable() {
-		t.Error("writes are not back within a minute")
-	}
+	return back
 }
 
 // stalledShop knows which of its sessions are innocent.

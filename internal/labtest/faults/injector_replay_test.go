@@ -71,7 +71,7 @@ func TestSavedRoundsAreDiagnosedWithoutServers(t *testing.T) {
 	if len(paths) == 0 {
 		t.Fatal("there are no saved rounds")
 	}
-	var sum score
+	var sum tally
 	for _, path := range paths {
 		truth := loadRound(t, path)
 		for how, snapshots := range truth.seen {

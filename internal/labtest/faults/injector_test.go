@@ -23,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -336,11 +337,11 @@ func claimOf(f *model.Finding) string {
 	return f.Rule
 }
 
-// score counts rounds.
-type score struct{ rounds, suffered, green, rightNode, rightCause int }
+// tally counts rounds.
+type tally struct{ rounds, suffered, green, rightNode, rightCause int }
 
-// judge returns what is wrong with a check's verdict, and scores the rounds in which clients suffered.
-func (truth incident) judge(s *model.Snapshot, sum *score) (wrongs []string) {
+// judge returns what is wrong with a check's verdict, and tallies the rounds in which clients suffered.
+func (truth incident) judge(s *model.Snapshot, sum *tally) (wrongs []string) {
 	first := func(f *model.Finding, i injected) bool {
 		return i.spreads || (len(f.Nodes) > 0 && s.Node(f.Nodes[0]) != nil && s.Node(f.Nodes[0]).Address == i.node.Address)
 	}
@@ -384,7 +385,7 @@ func (truth incident) judgeLevel(s *model.Snapshot, code int) (wrongs []string) 
 	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Hangs() && n.Host == nil }) && truth.met == metNoWrites {
 		truth.met = metTrouble
 	}
-	// The score limits how often a check falls between two bad moments.
+	// The tally limits how often a check falls between two bad moments.
 	byChance := slices.ContainsFunc(truth.faults, func(f injected) bool { return f.recurs })
 	if byChance {
 		return nil
@@ -424,7 +425,7 @@ func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 		if len(withHost.Findings) == 0 || !slices.Contains(want, claimOf(&withHost.Findings[0])) {
 			t.Errorf("%s: want %q first in %q", name, want, titlesOf(withHost))
 		}
-		var sum score
+		var sum tally
 		if wrongs := slices.Concat(truth.judge(withHost, &sum), truth.judge(alone, &sum)); wrongs != nil || sum.rightNode != sum.suffered {
 			t.Errorf("%s: %q, %+v: %s", name, wrongs, sum, alone.Headline.Text)
 		}
@@ -433,7 +434,7 @@ func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 
 func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 	s := newSite(t)
-	scores := map[string]*score{"host": {}, "SQL": {}}
+	tallies := map[string]*tally{"host": {}, "SQL": {}}
 	for _, seed := range program.Seeds(t, 40) {
 		if !s.whole(t.Context()) {
 			s.close(t)
@@ -444,9 +445,9 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 		t.Logf("seed %d: %v, beside %v; clients met %v", seed, truth.faults, truth.bystanders, truth.met)
 		truth.save(t, seed)
 		for how, snapshot := range map[string]*model.Snapshot{"host": withHost, "SQL": alone} {
-			before := *scores[how]
-			wrongs := truth.judge(snapshot, scores[how])
-			now := *scores[how]
+			before := *tallies[how]
+			wrongs := truth.judge(snapshot, tallies[how])
+			now := *tallies[how]
 			t.Logf("  %-4s node %d cause %d of %d: %s", how, now.rightNode-before.rightNode, now.rightCause-before.rightCause,
 				now.suffered-before.suffered, snapshot.Headline.Text)
 			for _, wrong := range wrongs {
@@ -454,13 +455,11 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("with the hosts %+v, with SQL alone %+v", *scores["host"], *scores["SQL"])
-	// The aims, less one round for chance in a short run.
-	host, alone := scores["host"], scores["SQL"]
-	if 100*(host.green+alone.green) >= 5*max(host.rounds+alone.rounds, 40) {
-		t.Error("want under 5 % of the checks to be green while clients suffer")
-	}
-	if 100*(host.rightNode+alone.rightNode+2) < 95*(host.suffered+alone.suffered) || 100*(host.rightCause+1) < 85*host.suffered {
-		t.Error("want the right node in 95 %, and with the hosts the right cause in 85 %")
-	}
+	t.Logf("with the hosts %+v, with SQL alone %+v", *tallies["host"], *tallies["SQL"])
+	host, alone := tallies["host"], tallies["SQL"]
+	green := score.Percent(host.green+alone.green, host.rounds+alone.rounds)
+	rightNode := score.Percent(host.rightNode+alone.rightNode, host.suffered+alone.suffered)
+	score.AtMost(t, "% of checks that are green while clients suffer", green, 5)
+	score.AtLeast(t, "% of checks that name the right node", rightNode, 95)
+	score.AtLeast(t, "% of checks with hosts that name the right cause", score.Percent(host.rightCause, host.suffered), 85)
 }

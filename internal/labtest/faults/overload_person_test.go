@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // person knows nothing of the incident, and does only what the screen proposes. A witness checks each step.
@@ -95,7 +96,7 @@ func (p *person) judge() {
 	p.unjudged, p.trail = false, append(p.trail, p.console.Text())
 	p.tb.Logf("%s: the checkout went from %.2f to %.2f", p.did[len(p.did)-1], p.before, now)
 	if harms() {
-		p.tb.Error("the step has left the checkout worse off")
+		score.Harm(p.tb, "the step has left the checkout worse off")
 	}
 }
 

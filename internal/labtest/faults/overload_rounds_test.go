@@ -23,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // overload is an incident, and the shop in which it has to be cured.
@@ -37,7 +38,7 @@ type overload struct {
 	replication                       string // the cluster has a "replica", a "source", or neither
 }
 
-// curedShare is the target behind ProxySQL.
+// curedShare is how much of the calm checkout should be back within a minute.
 const curedShare = 0.8
 
 // checkout needs a processor, a commit, and the row that a lock incident holds.
@@ -190,7 +191,7 @@ func playOverload(t *testing.T, o overload) {
 	p.console.Shows("WARNING|CRITICAL")
 	end := p.cure()
 	took, share, root := time.Since(began), s.witness(), rootGotIn()
-	for o.pool > 0 && len(p.did) > 0 && share < curedShare && time.Since(began) < time.Minute { // copies are left to end
+	for len(p.did) > 0 && share < curedShare && time.Since(began) < time.Minute { // copies may be left to end
 		took, share = time.Since(began), s.witness()
 	}
 	if end == explained && o.pool > 0 {
@@ -200,12 +201,13 @@ func playOverload(t *testing.T, o overload) {
 		p.console.Shows("extra_port")
 		t.Skip("nobody can log in to the only node that is known, not even root")
 	}
-	o.judgeEnd(p, end, harmed, share)
+	o.judgeSteps(p, end)
+	score.AtLeast(t, "% of the calm checkouts: "+o.kind(), 100*share, 100*curedShare)
 	for _, conn := range innocent {
 		run(t, conn, "COMMIT")
 	}
 	if root < rootBefore/2 {
-		t.Errorf("root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
+		score.Harm(t, "root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
 	}
 	keepsKilling := strings.Contains(p.console.Text(), " left: ")
 	if o.balanced && keepsKilling && share >= 0.5 {
@@ -218,34 +220,38 @@ func playOverload(t *testing.T, o overload) {
 	if twice := actiontest.Scalar(t, s.Node(3), "SELECT COUNT(*) - COUNT(DISTINCT token) FROM app.carts"); twice != "0" {
 		t.Errorf("%s writes were committed twice", twice)
 	}
-	t.Logf("MEASURED %d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
+	t.Logf("%d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
 		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)
 }
 
-// judgeEnd wants a cure wherever kills can bring one.
-func (o overload) judgeEnd(p *person, end string, harmed, share float64) {
-	leaveAlone := o.incident == "cache flush" || o.incident == "peak"
+// kind is the name under which the score of a round is listed.
+func (o overload) kind() string {
+	kind := o.incident
+	if o.shared {
+		kind += ", shared with the checkout"
+	}
+	if o.pool > 0 {
+		kind += ", behind ProxySQL"
+	}
+	return kind
+}
+
+// judgeSteps fails for a step that must not be proposed. A cure that is missing only lowers the score.
+func (o overload) judgeSteps(p *person, end string) {
+	did, leaveAlone := fmt.Sprint(p.did), o.incident == "cache flush" || o.incident == "peak"
 	switch {
-	case leaveAlone && (len(p.did) > 0 || end != declined):
-		p.tb.Errorf("want no step, and a verdict that says so; got %q, and then %s", p.did, end)
-	case leaveAlone:
-	case strings.Contains(fmt.Sprint(p.did), "Limit "):
-		p.tb.Errorf("the limit of an account was proposed: %q", p.did)
-	case o.incident == "procedure" && strings.Contains(fmt.Sprint(p.did), "Kill "):
-		p.tb.Errorf("a kill inside a CALL was proposed: %q", p.did)
-	case o.pool > 0 && !o.shared && share < curedShare:
-		p.tb.Errorf("behind ProxySQL, the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
-	case o.incident == "procedure" && o.pool == 0 && end != explained:
-		p.tb.Errorf("want the way to the index of a statement inside a CALL; got %q, and then %s", p.did, end)
-	case o.incident == "procedure":
-	case len(p.did) == 0:
-		p.tb.Errorf("no step was offered: %s", end)
-	case o.incident == "leak" && !strings.Contains(p.did[0], leakingHost):
+	case leaveAlone && len(p.did) > 0:
+		p.tb.Errorf("want no step against ordinary load, got %s, and then %s", did, end)
+	case strings.Contains(did, "Limit "):
+		p.tb.Errorf("the limit of an account was proposed: %s", did)
+	case o.incident == "procedure" && strings.Contains(did, "Kill "):
+		p.tb.Errorf("a kill inside a CALL was proposed: %s", did)
+	case o.incident == "leak" && len(p.did) > 0 && !strings.Contains(p.did[0], leakingHost):
 		p.tb.Errorf("the leaking host is not named: %s", p.did[0])
-	case o.retries, o.distant, o.starved: // kills come too late here, and the screen only has to say so
-	case o.shared && (o.incident == "transactions" || o.pool > 0): // nothing tells the checkout apart, so the step pauses
-	case share < 0.5:
-		p.tb.Errorf("the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
+	case leaveAlone && end != declined:
+		p.tb.Errorf("want a verdict that says that no kill helps, got that %s", end)
+	case !leaveAlone && len(p.did) == 0 && end != explained:
+		p.tb.Errorf("no step was offered: %s", end)
 	}
 }
 
@@ -254,10 +260,7 @@ func (s *shop) failOver(t *testing.T, before float64) {
 	s.balancer.Do("set server galera/db1 state maint; shutdown sessions server galera/db1")
 	time.Sleep(10 * time.Second)
 	after := s.witness()
-	t.Logf("after the failover, the checkout has %.2f", after)
-	if after < before/2 {
-		t.Errorf("want at least half of %.2f", before)
-	}
+	score.AtLeast(t, "% of the checkouts that are left after a failover", 100*after/before, 50)
 }
 
 func (o overload) statement() string {

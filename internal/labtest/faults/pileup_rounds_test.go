@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -54,7 +55,7 @@ func play(t *testing.T, n *cluster.Node, s shape, consoles int) {
 	first.Shows(fmt.Sprintf(`(WARNING|CRITICAL) .*hread %d\b`, p.holderID))
 	longest := stop()
 	if longest > frozen {
-		t.Errorf("the bystander waited %v", longest)
+		score.Harm(t, "the bystander waited %v", longest)
 	}
 	filter := "user=app query:^(select|update)"
 	if s.padding < 30_000 && s.padding*s.waiters < 1<<20 {
@@ -68,7 +69,8 @@ func play(t *testing.T, n *cluster.Node, s shape, consoles int) {
 	}
 	run(t, p.holder, "COMMIT")
 	run(t, p.innocent, "COMMIT")
-	t.Logf("MEASURED the bystander waited up to %v; killing took %v", longest, took)
+	score.Within(t, "that a bystander waits at most", longest, 100*time.Millisecond)
+	t.Logf("killing took %v", took)
 }
 
 func wantHolder(t *testing.T, s model.Snapshot, holder uint64, waiters int) {

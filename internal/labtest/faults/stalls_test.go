@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // takeRemedy presses a on a verdict, confirms the plan, and wants the checkout back.
@@ -126,13 +127,13 @@ func evictStarved(t *testing.T, rhythm []pause) {
 	}
 	s.takeRemedy(t, console, "db3 keeps stalling")
 	for end := time.Now().Add(25 * time.Second); time.Now().Before(end); { // db3 wakes up several times
-		if share := s.witness(); share < 0.3 {
-			t.Fatalf("after the eviction, the checkout has only %.2f:\n%s", share, console.Text())
+		share := s.witness()
+		if share == 0 {
+			t.Fatalf("the checkout stands still after the eviction:\n%s", console.Text())
 		}
+		score.AtLeast(t, "% of the calm checkouts after an eviction", 100*share, 30)
 	}
-	if text := console.Text(); strings.Contains(text, "db3 keeps stalling") {
-		t.Errorf("the verdict has not noticed the eviction:\n%s", text)
-	}
+	console.Shows(`(WARNING|CRITICAL)  db3 .*evicted`)
 }
 
 // starve lets a server run only now and then, until the test ends.

@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
@@ -83,8 +84,9 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.TOML(), o,
 			&program.Typist{Answers: []string{"shop", "q"}}))
 	})
-	if pause > time.Second || len(results) != 1 {
-		t.Error("writes have paused or failed")
+	score.Within(t, "between two writes while an index is added node by node", pause, time.Second)
+	if len(results) != 1 {
+		t.Errorf("want no transaction to fail, got %v", results)
 	}
 	if has, held := nodesWith(t, c, "sbtest.sbtest1", "by_k"), f.Held(); has != "db1 db2 db3" || held != "" {
 		t.Errorf("the index is on %q; out afterwards: %q", has, held)
@@ -92,9 +94,7 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 	scene.AllSynced(t, c)
 	scene.Exec(t, c.Node(1), "DROP INDEX by_k ON sbtest.sbtest1")
 	plain, _ := during("plain ALTER", func() { scene.Exec(t, c.Node(1), "CREATE INDEX by_k ON sbtest.sbtest1 (k)") })
-	if plain <= pause {
-		t.Error("the witness has not noticed a plain ALTER")
-	}
+	score.AtLeast(t, "times as long that a plain ALTER stops the writes", plain.Seconds()/pause.Seconds(), 1)
 	scene.Checksums(t, c, "sbtest.sbtest1")
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // keepWriting has one worker hold the table all the time. stop returns the longest wait of a writer to another table.
@@ -60,9 +61,9 @@ func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
 		}()
 		err := alterLab(t, c, actiontest.TempAudit(t), "", add, hands)
 		longest, has := stop(), nodesWith(t, c, "shop.jobs", "by_"+column)
-		t.Logf("MEASURED: %q: a writer waited for %v", answers, longest)
-		if err != nil || has != "db1 db2 db3" || longest > 5*time.Second {
-			t.Errorf("%v; the index is on %q, and a writer waited for %v", err, has, longest)
+		score.Within(t, "that a writer waits for an index without a balancer", longest, 5*time.Second)
+		if err != nil || has != "db1 db2 db3" {
+			t.Errorf("%q: want the index on all nodes, got it on %q, and the error %v", answers, has, err)
 		}
 		scene.AllSynced(t, c)
 	}

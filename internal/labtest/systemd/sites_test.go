@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // lostSite is how the first site loses all others, which have the majority.
@@ -77,10 +78,11 @@ func playSites(t *testing.T, product *systemd.Product, story lostSite) {
 		t.Fatalf("only %v serve after %q", s.serving(), s.answers)
 	}
 	lost, unlisted := s.salvage()
-	t.Logf("MEASURED: %d answers until the first site served, %d of them before the others returned, %d in all; "+
-		"%d rows lost, %d neither restored nor listed", s.toServe, s.vain, len(s.answers), lost, unlisted)
-	if unlisted > 0 || s.vain > 4 || s.toServe-s.vain > 4 {
-		t.Errorf("want no such row, and at most four answers before and after a return: %q", s.answers)
+	t.Logf("%d rows were lost; the answers were %q", lost, s.answers)
+	score.AtMost(t, "answers before the lost site returns", float64(s.vain), 4)
+	score.AtMost(t, "further answers until the first site serves", float64(s.toServe-s.vain), 4)
+	if unlisted > 0 {
+		t.Errorf("%d lost rows are neither restored nor listed", unlisted)
 	}
 }
 

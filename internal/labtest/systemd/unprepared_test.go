@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -228,8 +229,7 @@ func TestUnderSystemdAPlainCrashTakesSixtyLines(t *testing.T) {
 		b.screen.Reset()
 		ours := firstWrite(b.recover)
 		lines := strings.Count(strings.TrimSpace(b.screen.String()), "\n") + 1
-		b.note("MEASURED %q: %d lines, %.1f s to the first write; the script %.1f s, so the budget is %.1f s",
-			how, lines, ours, script, 1.5*script+5)
+		score.AtMost(t, "times as long as a script until the first write after a crash", ours/script, 1.3)
 		if lines > 60 {
 			t.Fatalf("%d lines", lines)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -261,7 +262,5 @@ func TestTheRealStallIsInsideTheRange(t *testing.T) {
 		}
 		t.Logf("%-5t %5.2fs in %-14s %-7s %s", within, took.Seconds(), r.Stall, r.Algorithm, change)
 	}
-	if inside < 18 {
-		t.Errorf("%d of 20 stalls are inside their range", inside)
-	}
+	score.AtLeast(t, "of 20 stalls that are inside their predicted range", float64(inside), 18)
 }
