@@ -159,7 +159,7 @@ func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
 	servesNobody := n != nil && (n.awaitsGroup() || n.state == nonPrimary)
-	if servesNobody && o.Action == service.Stop && n.writtenOff {
+	if servesNobody && o.Action == service.Stop && n.abandoned {
 		return true // it was declared to stay stopped
 	}
 	if _, stoppedHere := w.Choices.StoppedAt[o.Node]; stoppedHere && o.Action == opHold {

@@ -229,13 +229,15 @@ func (a *Assistant) awaitTurn(ctx context.Context, confirmed *steps.Move) *steps
 		if m.ID() == confirmed.ID() || ctx.Err() != nil || time.Now().After(end) {
 			return m
 		}
-		switch {
-		case m.Situation == readingID:
-		case !a.linkMayFlap():
+		if m.Situation == readingID { // each change of a link has the error logs read again
+			continue
+		}
+		if !a.linkMayFlap() {
 			return m
-		case m.Kind == steps.Ask && m.Question.Need == steps.NeedRead:
+		}
+		if m.Kind == steps.Ask && m.Question.Need == steps.NeedRead {
 			a.Read(ctx, m.Question, nil)
-		default:
+		} else {
 			a.Refresh(ctx)
 		}
 	}
@@ -246,7 +248,7 @@ func (a *Assistant) linkMayFlap() bool {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	w := newWorld(a.evidence())
-	return len(w.primaries) == 0 && slices.ContainsFunc(w.members, (*node).isWrittenOff)
+	return len(w.primaries) == 0 && slices.ContainsFunc(w.members, (*node).isAbandoned)
 }
 
 // recentReading is the age up to which a reading serves a start that follows straight on an earlier step.

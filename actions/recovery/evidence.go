@@ -121,22 +121,22 @@ func (w *world) declared(words string) bool {
 	return true
 }
 
-// isRefutedBy reports whether a node that was declared dead answers, or has shown something that the person did not know.
+// isRefutedBy reports whether a node that was declared dead answers, or has shown what the person did not know.
 func (d Declaration) isRefutedBy(n *model.Node) bool {
-	return d.precedes(n) && (n.Up() || d.hasNews(n))
+	return d.hasNews(n) || (n.Up() && d.hasAnsweredSince(n))
 }
 
-func (d Declaration) precedes(n *model.Node) bool {
+func (d Declaration) hasAnsweredSince(n *model.Node) bool {
 	return n.Since.After(d.At) && n.Sample != nil && n.Sample.At.After(d.At)
 }
 
 // hasNews reports whether a node has since been Primary, or has more writes. A link that only came and went is no news.
 func (d Declaration) hasNews(n *model.Node) bool {
-	return d.precedes(n) && (n.Status().InPrimary() || n.Status().LastCommitted.Or(-1) > d.seqno)
+	return d.hasAnsweredSince(n) && (n.Status().InPrimary() || n.Status().LastCommitted.Or(-1) > d.seqno)
 }
 
-// writesOff reports whether a node was declared dead and has shown no news, although it may answer.
-func (w *world) writesOff(n *node) bool {
+// stillAbandons reports whether a node was declared dead and has shown no news, although it may answer.
+func (w *world) stillAbandons(n *node) bool {
 	d, ok := w.Choices.Words[n.deadWords]
 	return ok && w.At.Sub(d.At) <= declarationTTL && !d.hasNews(n.Node)
 }

@@ -107,7 +107,7 @@ func warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 	if m.Kind != steps.Act || n.reading == nil || n.reading.NoHold == nil {
 		return m
 	}
-	const text = "The data of %s is lost if Puppet or a reboot starts it, so disable that first. " +
+	const text = "The data of %s is lost if Puppet or a reboot starts it, so disable those now. " +
 		"galeratop cannot hold the node: %v"
 	m.Lost = withRisk(m.Lost, prose.Sentence(fmt.Sprintf(text, n.Name, n.reading.NoHold)))
 	m.Agreed = m.Agreed && n.reading.Service.HoldFile() == ""

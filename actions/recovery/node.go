@@ -32,13 +32,13 @@ const (
 // node is a node with what is known of its host.
 type node struct {
 	*model.Node
-	state      nodeState
-	reading    *actions.Reading // fresh; nil: none
-	fate       decide.Fate
-	dead       bool   // does not answer and was declared lost
-	writtenOff bool   // was declared lost, and has shown nothing new since, although it may answer
-	live       bool   // does not answer, but see inLiveView
-	deadWords  string // what to type to declare it lost
+	state     nodeState
+	reading   *actions.Reading // fresh; nil: none
+	fate      decide.Fate
+	dead      bool   // does not answer and was declared lost
+	abandoned bool   // was declared lost, and has shown no news; unlike a dead one, it may answer
+	live      bool   // does not answer, but see inLiveView
+	deadWords string // what to type to declare it lost
 	// ignoredStop is set if it ignored a stop from this console.
 	ignoredStop bool
 
@@ -64,7 +64,7 @@ type node struct {
 	needsRestart   bool // its log says that it will not join without one
 }
 
-func (n *node) isWrittenOff() bool { return n.writtenOff }
+func (n *node) isAbandoned() bool { return n.abandoned }
 
 // stopping reports whether a running node was told to stop, according to systemd or else to this console's own
 // attempts.
@@ -99,7 +99,7 @@ func (w *world) classify(n *model.Node) *node {
 	}
 	out.live = w.inLiveView(out)
 	out.dead = !out.live && w.isDead(out)
-	out.writtenOff = w.writesOff(out)
+	out.abandoned = w.stillAbandons(out)
 	out.addEvidence(w.Evidence, w.Snapshot)
 	out.addChoices(&w.Choices)
 	return out

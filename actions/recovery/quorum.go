@@ -32,7 +32,7 @@ func noPrimary(w *world) *steps.Move {
 		}
 	}
 	for _, step := range []func(*world) *steps.Move{
-		quorumWrittenOff, quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank,
+		quorumAbandoned, quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank,
 		quorumAhead, quorumIgnoredBootstrap, quorumMake,
 	} {
 		if m := step(w); m != nil {
@@ -42,10 +42,10 @@ func noPrimary(w *world) *steps.Move {
 	return nil
 }
 
-// quorumWrittenOff stops a node that was declared dead and shows up after this recovery has begun to stop the others for
+// quorumAbandoned stops a node that was declared dead and shows up after this recovery has begun to stop the others for
 // its bootstrap. It must not become Primary in their place, since its link may be gone again in a moment.
-func quorumWrittenOff(w *world) *steps.Move {
-	n := lists.Find(w.inState(nonPrimary), (*node).isWrittenOff)
+func quorumAbandoned(w *world) *steps.Move {
+	n := lists.Find(w.inState(nonPrimary), (*node).isAbandoned)
 	if n == nil || len(w.Choices.StoppedAt) == 0 {
 		return nil
 	}
@@ -233,7 +233,7 @@ func (ms members) mostAdvanced() *node {
 		return cmp.Or(
 			cmp.Compare(b.Status().LastCommitted.Or(-1), a.Status().LastCommitted.Or(-1)),
 			bit(b.knowsHistory())-bit(a.knowsHistory()),
-			bit(a.writtenOff)-bit(b.writtenOff),
+			bit(a.abandoned)-bit(b.abandoned),
 			cmp.Compare(b.Status().ClusterSize.Or(0), a.Status().ClusterSize.Or(0)),
 			phrase.CompareNatural(a.Name, b.Name))
 	})

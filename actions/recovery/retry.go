@@ -21,7 +21,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const retryRisk = "If the cause is still there, " + service.RetryRisk + "."
+const riskOfSameStart = "If the cause is still there, " + service.RetryRisk + "."
 
 // askMended asks for the cause of a failed start to be mended before an order repeats it; nil if there is no need.
 func (w *world) askMended(o steps.Order) *steps.Move {
@@ -36,12 +36,12 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	}
 	q := &steps.Question{
 		Need: steps.NeedMended, Nodes: []string{n.ID}, Attempt: a.ID, Answers: []string{typed.Fixed},
-		Risk: retryRisk, Text: "say that " + n.Name + " may be started again",
+		Risk: riskOfSameStart, Text: "say that " + n.Name + " may be started again",
 	}
 	m := &steps.Move{
 		Kind: steps.Ask, Code: service.CodeStartFailed, Node: n.ID, Name: failed + ": " + a.Cause(), Question: q,
 		Title: "Fix this first. " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
-		Means: prose.Join(failed+": "+a.Cause(), retryRisk),
+		Means: prose.Join(failed+": "+a.Cause(), riskOfSameStart),
 		Will: append(cureOf(n, a), "When that is done, or if the cause has gone by itself, type "+
 			quoted(typed.Fixed)+"."),
 	}

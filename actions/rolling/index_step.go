@@ -133,7 +133,7 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 }
 
-const seeOtherWay = "start, or to see that way"
+const seeOtherWay = "start, or to see the other plan"
 
 func priceByNode(writers []string, f *alter.AtOnce) string {
 	if writers == nil {

@@ -86,7 +86,8 @@ func (v *Survey) addRuleEffects(s *model.Snapshot, p *actions.Plan, order Order,
 	saved := "Nothing is saved to disk."
 	shared := func(b model.Backend) bool { return b.Shared }
 	if slices.ContainsFunc(s.Balancers, func(b model.Balancer) bool { return slices.ContainsFunc(b.Backends, shared) }) {
-		saved = "The peers in the ProxySQL Cluster take over the rule and its removal, and save both to disk."
+		saved = "The peers in the ProxySQL Cluster take over the rule and its removal, and save both to disk. " +
+			"Their own pending edits of rules are lost."
 	}
 	p.Effects = append(p.Effects, "Copies that already run are left to end. "+saved)
 }

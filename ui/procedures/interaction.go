@@ -176,7 +176,8 @@ func forAction(*console.Console, *Walkthrough, *steps.Move) interaction {
 }
 
 func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
-	t := interaction{prompt: "Watching for " + draw.Duration(s.Now().Sub(w.shownAt)) + ".", passive: true}
+	waited := draw.Duration(s.Now().Sub(w.shownAt))
+	t := interaction{prompt: "galeratop has waited for " + waited + ".", passive: true}
 	t.keys = map[string]func(*Walkthrough, *console.Console) tea.Cmd{}
 	if len(m.ByHand) > 0 {
 		c := m.ByHand[w.marked%len(m.ByHand)]

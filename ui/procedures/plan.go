@@ -72,7 +72,7 @@ func (p *stepProposal) ShowAlternative(s *console.Console) {
 }
 
 func (p *stepProposal) Around(s *console.Console, box []string, width, height int) []string {
-	return p.owner.around(s, box, leftOut{effects: true}, width, height)
+	return p.owner.around(s, box, boxed{}, width, height)
 }
 
 func (p *stepProposal) Scroller() *console.Scroller { return &p.owner.Scroller }

@@ -24,12 +24,12 @@ func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 		b.Word = "Question"
 	}
 	p := s.PlanPage(b.Width, false)
-	left := w.question(s, p, max(2, height/3))
-	return w.around(s, b.Draw(s.Kit, p.Lines()), left, width, height)
+	in := w.question(s, p, max(2, height/3))
+	return w.around(s, b.Draw(s.Kit, p.Lines()), in, width, height)
 }
 
-// leftOut is what the box of a step has no room for.
-type leftOut struct{ losses, effects bool }
+// boxed says what became of a step's texts in its box. What the box lacks is listed below it.
+type boxed struct{ lossesAreCut, hasEffects bool }
 
 // grapher is the pane whose graphs stay in view during a procedure.
 type grapher interface {
@@ -37,17 +37,17 @@ type grapher interface {
 }
 
 // around draws the screen of the procedure around the box of its step, below the graphs if there is room for them.
-func (w *Walkthrough) around(s *console.Console, stepBox []string, left leftOut, width, height int) []string {
+func (w *Walkthrough) around(s *console.Console, stepBox []string, in boxed, width, height int) []string {
 	const graphLines, leastAroundBox = 8, 20
 	var graphs []string
 	if overview, ok := s.Panes[0].(grapher); ok && height-len(stepBox) >= graphLines+leastAroundBox {
 		graphs = overview.Graphs(width, graphLines)
 	}
-	return slices.Concat(graphs, w.procedure(s, stepBox, left, width, height-len(graphs)))
+	return slices.Concat(graphs, w.procedure(s, stepBox, in, width, height-len(graphs)))
 }
 
 // procedure draws the steps and their reasons. The box of the present step gets its room first.
-func (w *Walkthrough) procedure(s *console.Console, stepBox []string, left leftOut, width, height int) []string {
+func (w *Walkthrough) procedure(s *console.Console, stepBox []string, in boxed, width, height int) []string {
 	e, m, detail := &s.Env, w.shown(), ""
 	if m != nil && w.progress(m) != w.title {
 		detail = w.progress(m)
@@ -68,11 +68,11 @@ func (w *Walkthrough) procedure(s *console.Console, stepBox []string, left leftO
 		return append(head.Lines(), e.Output(w.output, width, room)...)
 	}
 	p := e.PlanPage(width, height >= console.RoomyHeight)
-	if left.losses {
+	if in.lossesAreCut {
 		p.List("What is lost", e.St.Warn, losses(m)...)
 	}
 	if m != nil {
-		w.reasons(s, p, m, left, room)
+		w.reasons(s, p, m, in, room)
 	}
 	if first > 0 {
 		w.doneSteps(e, p.Heading("Done before"), 0, first)
@@ -92,7 +92,7 @@ func (w *Walkthrough) scrollToMarked(lines, room int) {
 }
 
 // reasons adds what the step rests on. As in explanations, the meaning comes first; on a wide screen the evidence is beside it.
-func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move, left leftOut, height int) {
+func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move, in boxed, height int) {
 	e := &s.Env
 	if byTurns(m) {
 		p.Add(turnTable(s, m.Turns, p.Width)...)
@@ -119,7 +119,7 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 	}
 	p.Columns(func(words *console.Page) {
 		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block())
-		if left.effects {
+		if !in.hasEffects {
 			words.List(heading, e.St.Text, m.Will...)
 		}
 		if !p.Wide() {
@@ -215,9 +215,9 @@ func (w *Walkthrough) byHand(e *console.Env, p *console.Page, commands []steps.M
 
 // question adds the parts of a plan's form in their order: the step's title, its losses, what the answer does, and the
 // prompt. Each message gets about limit lines.
-func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) leftOut {
+func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) boxed {
 	e, m, t := &s.Env, w.shown(), w.interaction(s)
-	left := leftOut{effects: true}
+	var in boxed
 	add := func(part *console.Page) (cut bool) {
 		lines := part.Lines()
 		cut = len(lines) > limit+1
@@ -237,11 +237,11 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) l
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)
-		left.losses = len(losses(m)) > 0 && add(lossLines(e, p.Part(p.Width), m))
+		in.lossesAreCut = len(losses(m)) > 0 && add(lossLines(e, p.Part(p.Width), m))
 		effects := p.Part(p.Width).Bullets(e.St.Text, m.Will...)
 		if m.Kind == steps.Ask && len(m.Sides) == 0 && p.Height()+effects.Height() <= min(limit+2, formLines) {
 			p.Put(effects.Block())
-			left.effects = false
+			in.hasEffects = true
 		}
 	}
 	brief(e.St.Accent, progress.Line(s.Latest, p.Width-2))
@@ -255,7 +255,7 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) l
 	default:
 		p.Banner(e.St.Alert, t.prompt)
 	}
-	return left
+	return in
 }
 
 // formLines is the most that a usual form has before its question.
