@@ -126,8 +126,8 @@ func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
 	w.waitWrites()
 }
 
-// stopByLock has one client lock a table and go idle, and another go idle later, which a guess blames. The holder
-// is shown only if the server lists its locks.
+// stopByLock has one client lock a table and go idle, and another go idle later. Nothing tells the two apart, so the
+// holder is shown only if the server lists its locks.
 func stopByLock(t *testing.T, c *cluster.Cluster) {
 	ctx := timeoutContext(t, 90*time.Second)
 	w := watchAll(t, c)
@@ -137,11 +137,11 @@ func stopByLock(t *testing.T, c *cluster.Cluster) {
 	holder, innocent := lockBeside(ctx, t, c.Node(3))
 	f := w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 20, title: "No writes for ",
-		names: " on db3 may hold a lock blocking the writes", verdict: "No writes for ",
+		names: "a lock on db3 blocks the writes, its holder is unknown", verdict: "No writes for ",
 		proof: rows("db3", "locks", "metadata_lock_info"),
 	})
-	if f.Grade != model.GradePossible || f.Action != "kill-connection" {
-		t.Errorf("it ends thread %d by %q: %q", f.Thread, f.Action, f.Do)
+	if f.Thread != 0 {
+		t.Errorf("want no kill, got %q for thread %d", f.Action, f.Thread)
 	}
 	holder.end()
 	innocent.end()
@@ -164,6 +164,7 @@ func stopByLock(t *testing.T, c *cluster.Cluster) {
 func lockBeside(ctx context.Context, t *testing.T, n *cluster.Node) (holder, innocent *lockClient) {
 	t.Helper()
 	holder = connectTo(ctx, t, n, "LOCK TABLES shop.orders READ")
+	t.Cleanup(holder.end) // or after a failure, the writers would wait for ever
 	return holder, connectTo(ctx, t, n, "SELECT 1")
 }
 

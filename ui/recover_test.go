@@ -300,7 +300,7 @@ func TestThePromptIsAlwaysInSight(t *testing.T) {
 	}{
 		"read": {readMove(), "Enter: read now"}, "position": {positionMove(), "y runs it"}, "words": {wordsMove(), "Type db3 is dead and Enter:"},
 		"side": {sideMove(), "Type the name of a node of the side to keep"}, "act": {actMove(), "── Confirm"},
-		"watch": {watchMove(), "Watching for "},
+		"watch": {watchMove(), "has waited for "},
 		"done":  {doneMove(), "Nothing left to do"}, "refused": {refusedMove(), "Enter looks again"},
 		"hand": {handMove(), "y copies the command for db1"},
 	} {
@@ -464,7 +464,7 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 		s.Press("db3 is de")
 		g.set(sideMove())
 		s.Tick(1).Has("The next step has changed. It was: Is db3 lost for good?")
-		s.Press("a", "d", "Enter").Has("the side to keep (db1 or db2").Lacks("db3 is de").Press("Enter")
+		s.Press("a", "d", "Enter").Has("the side to keep (db1, db2").Lacks("db3 is de").Press("Enter")
 		g.wants(t, "again")
 	})
 }
@@ -507,9 +507,9 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 		next := watchMove()
 		next.Title = "Waiting for db1, which receives its data from db2 by SST, 97 % done, for 9 min"
 		g.set(next)
-		s.Tick(1).Has("97 % done", "Watching for ")
+		s.Tick(1).Has("97 % done", "has waited for ")
 		s.Press("i").Has("Stop the server of db1", "── Confirm").Tick(1).Has("Stop the server of db1")
-		s.Press("Esc").Has("Watching for ").Press("i", "Enter").Has("Type shop-prod")
+		s.Press("Esc").Has("has waited for ").Press("i", "Enter").Has("Type shop-prod")
 		g.set(doneMove())
 		s.Tick(1).Has("Done: The cluster is complete").Lacks("The next step has changed")
 		g.wants(t)
