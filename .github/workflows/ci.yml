@@ -44,6 +44,6 @@ jobs:
         with:
           go-version-file: go.mod
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'long managers' || matrix.part == 'long schema-releases' || contains(matrix.part, 'mysql-')
+        if: matrix.part == 'long managers' || matrix.part == 'long extras' || matrix.part == 'long schema-releases' || contains(matrix.part, 'mysql-')
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/${{ matrix.part }}

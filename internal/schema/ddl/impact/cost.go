@@ -25,7 +25,7 @@ func (r Range) String() string {
 		}
 		return phrase.Roughly(d)
 	}
-	high := span((r.High + tenth - 1).Truncate(tenth))
+	high := span(max(r.High+tenth-1, tenth).Truncate(tenth))
 	if r.Low < tenth {
 		return "up to " + high
 	}
