@@ -15,6 +15,8 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
@@ -22,16 +24,16 @@ import (
 )
 
 func TestRisksStayOnTheScreenWhateverElseIsShown(t *testing.T) {
-	const risk = "All data of db2 is replaced."
+	const danger = "All data of db2 is replaced."
 	plan := func(*model.Snapshot) *actions.Plan {
 		p := manyPlan(nil)
-		p.Effects, p.Risks = append(slices.Repeat([]string{"Something else happens."}, 60), risk), []string{risk}
+		p.Effects, p.Risks = append(slices.Repeat([]string{"Something else happens."}, 60), danger), []string{danger}
 		return p
 	}
 	for _, size := range sizes {
 		withPlan(t, console.Options{}, size[0], size[1], plan, func(s *screen, _ *fakeRunner) {
 			for _, key := range []string{"!", "End", "Tab", "PgDn", "End"} {
-				s.Press(key).Has("▲ "+risk, "Type 31 threads")
+				s.Press(key).Has("▲ "+danger, "Type 31 threads")
 			}
 		})
 	}
@@ -136,5 +138,18 @@ func TestTheRisksOfEveryStepOfARecoveryFitASmallScreen(t *testing.T) {
 				r.recovers(s.Press("a"), 15*time.Minute) // the verdict's key leads to the recovery
 			})
 		})
+	}
+}
+
+func TestALossIsSaidOnce(t *testing.T) {
+	const ofPlan, ofProcedure = "Writes that only db2 has are lost.", "12 transactions exist only on db2."
+	p := manyPlan(nil)
+	risk.AddLoss(p, ofPlan)
+	for want, lost := range map[string][]string{ofPlan: nil, ofProcedure: {ofProcedure}} {
+		f := form.Of(p, lost...)
+		isRepeated := slices.ContainsFunc(f.Summary, func(l form.Line) bool { return l.Text == ofPlan })
+		if !slices.Equal(f.Risks, []string{want}) || isRepeated {
+			t.Errorf("want only %q, got %q and %+v", want, f.Risks, f.Summary)
+		}
 	}
 }

@@ -39,7 +39,7 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Thread(1, model.Process{ID: 5, State: "Sending data"})
 				w.Thread(1, model.Process{ID: 7, State: "Waiting for table metadata lock"})
-				idle := model.Process{ID: 6, User: "dba", DB: "shop", Command: "Sleep", Time: time.Hour}
+				idle := model.Process{ID: 6, User: "backup", DB: "shop", Command: "Sleep", Time: time.Hour}
 				return []threads.ThreadKey{w.Thread(1, idle)}
 			},
 			kind: Connection, want: []string{"guess"},
