@@ -163,7 +163,11 @@ func TestASingleNode(t *testing.T) {
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-kill db3"}},
 		{"its host cannot be read", oneStopped(), func(t fixture) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
-		{"it was declared lost", oneStopped(), func(t fixture) { t.unreadable(3); t.declare("db3 is dead") }, "well done: incomplete; without db3. db1 and db2 are Synced", []string{"check it before it takes clients"}},
+		{
+			"it was declared lost", oneStopped(), func(t fixture) { t.unreadable(3); t.declare("db3 is dead") },
+			"well done: incomplete; without db3. db1 and db2 are Synced",
+			[]string{"check it before it takes clients"},
+		},
 		{"it does not let us in", oneStopped(), func(t fixture) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: rejected; db3", nil},
 		{"no host access", oneStopped(), func(t fixture) { t.Hosts = nil; clear(t.Readings) }, "silent ask way: (db3)", nil},
 		{"no host access, and it never wrote alone", oneStopped(), func(t fixture) {
