@@ -59,8 +59,8 @@ func TestTheMigrationPageIsTrue(t *testing.T) {
 		return s.Headline.Level == model.LevelOK && strings.HasPrefix(s.Headline.Text, "3 of 3 nodes Synced, Primary, with ") && strings.Contains(s.Headline.Text, "1 source outside")
 	})
 	stop()
-	if n := <-written; n == 0 {
-		t.Fatal("nothing was written during the migration")
+	if n := <-written; n < 10 {
+		t.Fatalf("only %d writes", n)
 	}
 	m.run(blocks[5])
 	m.equal(old, slave, c.Node(1), c.Node(3))

@@ -158,7 +158,9 @@ func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
 	if here == nil || len(r.Nodes) != 1 || r.All.AtLeast {
 		t.Fatalf("the bad query: %+v", r)
 	}
-	score.AtMost(t, "error of a statement's share, by digests", math.Abs(here.Share.V-x.part), 0.15)
+	if math.Abs(here.Share.V-x.part) > 0.15 {
+		score.Harm(t, "its share on db2 is %.2f, by the clients' clock %.2f", here.Share.V, x.part)
+	}
 	if r.Example == "" || !strings.Contains(strings.Join(sqltext.StatementTables(r.Example), " "), "seq_1_to_1000") {
 		t.Errorf("its example is %q", r.Example)
 	}
@@ -197,7 +199,9 @@ func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
 		t.Fatalf("the bad query: %+v", r)
 	}
 	// Two standard errors of the sampling, and what the clients' clock adds.
-	score.AtMost(t, "error of a sampled share, beyond its margin", math.Abs(here.Share.V-x.part)-here.Margin.V, 0.05)
+	if math.Abs(here.Share.V-x.part) > here.Margin.V+0.05 {
+		score.Harm(t, "its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
+	}
 	x.mixInOrder(t, "db1", 2)
 	x.mixInOrder(t, "db3", 2)
 	since := worst(t, x.top, true)

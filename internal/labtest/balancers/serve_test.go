@@ -83,7 +83,9 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 	for _, count := range results {
 		failed += count
 	}
-	score.AtMost(t, "transactions that fail in a rolling restart behind serve", float64(failed), perChange*changes)
+	if failed > perChange*changes {
+		score.Harm(t, "%d transactions have failed, more than the changes of the writer explain", failed)
+	}
 	if results["1047"] > 0 {
 		t.Error("clients were sent to a node that was not ready")
 	}

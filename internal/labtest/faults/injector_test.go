@@ -462,4 +462,8 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 	score.AtMost(t, "% of checks that are green while clients suffer", green, 5)
 	score.AtLeast(t, "% of checks that name the right node", rightNode, 95)
 	score.AtLeast(t, "% of checks with hosts that name the right cause", score.Percent(host.rightCause, host.suffered), 85)
+	// A false OK is a false statement. A short run is allowed one for chance.
+	if 100*(host.green+alone.green) >= 5*max(host.rounds+alone.rounds, 40) {
+		score.Harm(t, "want under 5 %% of the checks to be green while clients suffer, got %.0f %%", green)
+	}
 }
