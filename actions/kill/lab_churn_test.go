@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -37,10 +37,8 @@ type churn struct {
 	victims map[string]*victim // by the mark in their statement
 
 	connections atomic.Int64 // short ones
-	reused      atomic.Int64 // of those, with a reused ID
 	innocent    atomic.Int64 // clients killed without being selected
 	ended       atomic.Int64 // clients killed after being selected
-	ids         sync.Map
 }
 
 // victim is a client whose statements never end.
@@ -153,24 +151,19 @@ func (ch *churn) runShortConnections(n *cluster.Node) {
 			ch.hit(err)
 			return
 		}
-		id, err := query(ch.ctx, conn, "SELECT CONNECTION_ID()")
-		if err == nil {
-			_, err = query(ch.ctx, conn, "SELECT SLEEP(0.5)")
-		}
+		_, err = query(ch.ctx, conn, "SELECT SLEEP(0.5)")
 		_ = conn.Close()
 		if err != nil {
 			ch.hit(err)
 			continue
 		}
 		ch.connections.Add(1)
-		if _, before := ch.ids.LoadOrStore(fmt.Sprint(n.Name, id), true); before {
-			ch.reused.Add(1)
-		}
 	}
 }
 
-// choose selects a limited number of the victims in the snapshot.
-func (ch *churn) choose(s *model.Snapshot, most int) (keys []threads.ThreadKey) {
+// choose selects the victims in the snapshot that are not selected yet.
+func (ch *churn) choose(s *model.Snapshot) map[threads.ThreadKey]*victim {
+	chosen := map[threads.ThreadKey]*victim{}
 	for _, t := range threads.Threads(s) {
 		var node string
 		var i int
@@ -178,21 +171,16 @@ func (ch *churn) choose(s *model.Snapshot, most int) (keys []threads.ThreadKey) 
 		if n, _ := fmt.Sscanf(t.Query, "SELECT SLEEP(3600) /* victim %s %d round %d */", &node, &i, &round); n < 3 {
 			continue
 		}
-		v := ch.victims[markerOf(node, i)]
-		if len(keys) < most && v.round.Load() == round && v.chosen.Load() != round {
+		if v := ch.victims[markerOf(node, i)]; v.round.Load() == round && v.chosen.Load() != round {
 			v.chosen.Store(round)
-			keys = append(keys, t.Key())
+			chosen[t.Key()] = v
 		}
 	}
-	return keys
+	return chosen
 }
 
 // nobodyElse kills thousands of threads through the console's code path while clients come and go, and counts on the
 // client side who was hit.
-//
-// MariaDB's thread IDs count up to 2^32-1 and then continue in the largest gap between the IDs in use
-// (recalculate_thread_id_range), so IDs are reused, but never while in use. If this process can write to the server's
-// memory, it keeps moving the counter near its end, so that short connections get reused IDs.
 func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	want := int64(400)
 	if os.Getenv("GALERATOP_LAB") == "long" {
@@ -200,51 +188,52 @@ func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	}
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	ch := startChurn(t, c)
-	begin := time.Now()
-	wrapThreadIDs(t, ch, c)
-	var ordered, stages int64
-	count := make(map[actions.Stage]int64)
-	for kind := Query; ch.ended.Load() < want && ch.innocent.Load() == 0; kind = 1 - kind {
-		var keys []threads.ThreadKey
+	var killed, refused int64
+	for kind := Query; killed < want && refused < want && ch.innocent.Load() == 0; kind = 1 - kind {
+		var chosen map[threads.ThreadKey]*victim
 		tick := console.Latest().Tick
 		console.Until("victims", func(s *model.Snapshot) bool {
-			if s.Tick == tick {
-				return false
+			if s.Tick != tick {
+				chosen = ch.choose(s)
 			}
-			keys = ch.choose(s, 3*victims)
-			return len(keys) > 0
+			return len(chosen) > 0
 		})
-		ordered += killAll(t, console, kind, keys, count)
-		stages++
+		done := killAll(t, console, kind, chosen)
+		killed, refused = killed+done, refused+int64(len(chosen))-done
 	}
-	took := time.Since(begin)
-	console.Until("the last ones have noticed", func(*model.Snapshot) bool { return ch.ended.Load() == count[actions.Done] || ch.innocent.Load() > 0 })
-	t.Logf("%d kills in %d runs in %s, %d clients ended, %d innocent; %d short connections meanwhile, %d with an id that was used before",
-		ordered, stages, took.Round(time.Second), ch.ended.Load(), ch.innocent.Load(), ch.connections.Load(), ch.reused.Load())
-	if ch.innocent.Load() != 0 || count[actions.Done] != ordered {
-		t.Errorf("of %d kills %v", ordered, count)
+	console.Until("the last ones have noticed", func(*model.Snapshot) bool { return ch.ended.Load() >= killed })
+	t.Logf("%d kills and %d refusals, beside %d short connections", killed, refused, ch.connections.Load())
+	if ch.innocent.Load() != 0 || ch.ended.Load() != killed || killed < want {
+		t.Errorf("want at least %d kills that end their victims only, got %d that ended %d victims and %d others",
+			want, killed, ch.ended.Load(), ch.innocent.Load())
 	}
 }
 
-// killAll kills the threads in one concurrent run per node, and counts the steps by result.
-func killAll(t *testing.T, console *actiontest.Console, kind Kind, keys []threads.ThreadKey, count map[actions.Stage]int64) (ordered int64) {
+// killAll kills the victims in one concurrent run per node, and returns how many kills are reported as done. A busy
+// server's list has no query IDs, so the kill of a very young statement can be refused. Its victim must then stay alive.
+func killAll(t *testing.T, console *actiontest.Console, kind Kind, chosen map[threads.ThreadKey]*victim) (done int64) {
 	byNode := make(map[string][]threads.ThreadKey)
-	for _, k := range keys {
-		byNode[k.Node] = append(byNode[k.Node], k)
+	for key := range chosen {
+		byNode[key.Node] = append(byNode[key.Node], key)
 	}
-	runs := make(map[*actions.Run]*actions.Plan)
-	for _, some := range byNode {
-		p := plan(console, kind, some...)
-		runs[console.Start(t.Context(), p)] = p
+	runs := make(map[*actions.Run][]threads.ThreadKey)
+	for _, keys := range byNode {
+		runs[console.Start(t.Context(), plan(console, kind, keys...))] = keys
 	}
-	for run, p := range runs {
-		ordered += int64(len(p.Steps))
+	spared := maps.Clone(chosen)
+	for run, keys := range runs {
 		for i, s := range run.Result().Steps {
-			count[s.Stage]++
+			step := &run.Plan.Steps[i]
 			if s.Stage != actions.Done {
-				t.Logf("%s: %s: %s", p.Steps[i].Text, s.Stage, s.Text)
+				t.Logf("%s: %s: %s", step.Text, s.Stage, s.Text)
+				continue
 			}
+			delete(spared, keys[step.Target])
+			done++
 		}
 	}
-	return ordered
+	for _, v := range spared {
+		v.chosen.Store(0)
+	}
+	return done
 }

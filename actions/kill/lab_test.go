@@ -33,6 +33,7 @@ func TestKillOnARealCluster(t *testing.T) {
 		{"a commit in certification is waited for", inCertification},
 		{"protected threads are refused with the reason", protectedThreads},
 		{"what the server refuses is explained", withoutPrivilege},
+		{"a reused ID is not hit", reusedID},
 		{"another session is never hit", nobodyElse},
 		{"a node outside the Primary Component", outsidePrimary},
 	} {

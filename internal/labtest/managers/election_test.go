@@ -36,10 +36,19 @@ func (g *guided) on(host, line string) string {
 	}
 	out, err := g.Hosts[i].Run(ctx, "sh", "-c", line)
 	if err != nil {
-		state, _ := g.Hosts[i].Run(g.Context(), "timeout", "20", "crm_mon", "-1rfA")
-		g.Fatalf("%v\n%s", err, state)
+		g.Fatalf("%v\n%s", err, g.state())
 	}
 	return out
+}
+
+// state shows what Pacemaker and its agents are doing on each host.
+func (g *guided) state() (all string) {
+	const show = "timeout 20 crm_mon -1rfA; ps -eo etime,stat,args --forest; tail -n 40 /var/log/pacemaker/pacemaker.log"
+	for _, h := range g.Hosts {
+		out, _ := h.Run(g.Context(), "sh", "-c", show)
+		all += "on " + h.Name + ":\n" + out + "\n"
+	}
+	return all
 }
 
 // until repeats a command on a host until it succeeds.
