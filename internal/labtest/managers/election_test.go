@@ -176,13 +176,17 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 	return m
 }
 
-// crashTheFirstTwo returns once Pacemaker has their positions, and waits for that of db3.
+// crashTheFirstTwo returns once Pacemaker has their positions, and waits for that of db3. Pacemaker must see both
+// crashes before it reacts. Otherwise it has one server join the other, and waits five minutes for that.
 func (g *guided) crashTheFirstTwo() {
+	g.on("db1", "crm_attribute --name transition-delay --update 20s")
 	for _, h := range g.Hosts[:2] {
 		if err := h.Crash(g.Context()); err != nil {
 			g.Fatal(err)
 		}
 	}
+	g.until("db1", `[ "$(crm_mon -1 | grep -c 'FAILED.* db[12]')" = 2 ]`)
+	g.on("db1", "crm_attribute --name transition-delay --delete")
 	g.until("db1", `crm_resource --wait && [ "$(crm_mon -1A | grep -c last-committed)" = 2 ] && ! crm_mon -1 | grep -q ' Promoted:'`)
 }
 
