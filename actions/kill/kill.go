@@ -88,6 +88,7 @@ type killTarget struct {
 	peakRows int64     // the most rows seen waiting for rollback
 	rowsLeft int64     // rows waiting for rollback at the last poll
 	since    time.Time // when peakRows was seen
+	ended    time.Time // when its statement was first seen to have ended
 }
 
 // label names the target for display.

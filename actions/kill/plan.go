@@ -272,7 +272,7 @@ func verb(p *model.Process) string {
 func span(d time.Duration) string {
 	switch {
 	case d < time.Second:
-		return d.Round(10 * time.Millisecond).String()
+		return max(d.Round(10*time.Millisecond), time.Millisecond).String()
 	case d < 10*time.Second:
 		return d.Round(100 * time.Millisecond).String()
 	}

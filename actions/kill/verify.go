@@ -156,9 +156,24 @@ func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actio
 	case kind == Connection && p.Command != "Killed" && !t.Hit.SameConnection(p, seen.read):
 		return actions.Done, "The thread was gone after " + after + "."
 	case kind == Query && !t.Hit.SameStatement(p, seen.read):
-		return actions.Done, "The statement ended after " + after + ". " + stillOpen(trx)
+		return t.afterStatement(trx, now)
 	}
 	return actions.Verifying, t.pending(p, trx, now)
+}
+
+// transactionsLag is how long InnoDB's cached list may still show a transaction that has ended with its statement.
+const transactionsLag = 500 * time.Millisecond
+
+// afterStatement is progress for a thread whose statement has ended.
+func (t *killTarget) afterStatement(trx *model.Transaction, now time.Time) (actions.Stage, string) {
+	if t.ended.IsZero() {
+		t.ended = now
+	}
+	text := "The statement ended after " + span(t.ended.Sub(t.Hit.At)) + "."
+	if trx != nil && now.Sub(t.ended) < transactionsLag {
+		return actions.Verifying, text
+	}
+	return actions.Done, text + " " + stillOpen(trx)
 }
 
 // stillOpen describes the transaction that a killed statement leaves open.

@@ -71,9 +71,24 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 		if c.trx != nil {
 			seen.trx[7] = c.trx
 		}
-		if stage, text := target.progress(c.kind, seen, now); stage != c.stage || !strings.Contains(text, c.text) {
+		stage, text := target.progress(c.kind, seen, now)
+		if !target.ended.IsZero() {
+			stage, text = target.progress(c.kind, seen, now.Add(transactionsLag))
+		}
+		if stage != c.stage || !strings.Contains(text, c.text) {
 			t.Errorf("%s: %s %q, want %s %q", name, stage, text, c.stage, c.text)
 		}
+	}
+}
+
+func TestATransactionThatHasEndedWithItsStatementIsNotCalledOpen(t *testing.T) {
+	target := &killTarget{}
+	if stage, _ := target.afterStatement(&model.Transaction{Modified: 9}, actiontest.Noon); stage != actions.Verifying {
+		t.Errorf("want another look at the transaction, got %s", stage)
+	}
+	stage, text := target.afterStatement(nil, actiontest.Noon.Add(minPollInterval))
+	if stage != actions.Done || !strings.HasSuffix(text, stillOpen(nil)) {
+		t.Errorf("want no open transaction, got %s %q", stage, text)
 	}
 }
 
