@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -169,6 +170,15 @@ func TestAChangedStatementIsFoundByDigests(t *testing.T) {
 		t.Fatalf("on a saturated node: %s", ids(s))
 	}
 	checkTitle(t, "saturating", &s.Findings[0], "db2 orders")
+}
+
+func TestASlowerStatementLeadsToItsIndexOnANodeThatIsNotSaturated(t *testing.T) {
+	const ms, day = time.Millisecond, 24 * time.Hour
+	lostIndex := digesting(history{day, ms, 400 * ms, 1, 1e6}, history{day, ms, ms, 1, 1}, 1)
+	s := diagnosed(Rules(), 12, together(scanning(4, "Sending data"), lostIndex))
+	if len(s.Findings) != 1 || s.Findings[0].Action != clue.Explain || s.Findings[0].Blame.Form == "" {
+		t.Errorf("want the action %s with its statement, got %+v", clue.Explain, s.Findings)
+	}
 }
 
 // Digests know only the calls that have ended, so a reading from the start of the trouble shows nothing.

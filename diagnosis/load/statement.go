@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -241,6 +242,8 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 	if len(full) > 0 {
 		does = "saturates " + nodeList(v, full)
 		relief.Offer(&f, n, top.Form)
+	} else if f.Level >= model.LevelWarning { // nothing shows that kills would help others
+		f.Action, f.Blame.Form = clue.Explain, top.Form
 	}
 	if len(full) == len(f.Nodes) {
 		does = "saturates " + phrase.Agree(len(full), "it", "them")
