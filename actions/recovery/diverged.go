@@ -20,6 +20,9 @@ func diverged(w *world) *steps.Move {
 			continue
 		}
 		if why := n.fate.Rebuild; why != "" {
+			if n.state == isStopped && w.startByIST() != nil {
+				continue
+			}
 			if m := newRejoin(w).rejoinBySST(n, why); m != nil {
 				return m
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
@@ -123,14 +124,13 @@ func stopped(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	// A node that cannot start must not block the others.
-	list := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool {
-		return n.reading.StartFailure != nil || newRejoin(w).obstacle(n) != nil
-	})
+	if m := w.startByIST(); m != nil {
+		return m
+	}
+	list := w.startable()
 	var crashed []*node
 	for _, n := range list {
-		p := n.position
-		if p.none == "" && p.unknown == "" && (p.recover || n.mayBeBroken()) {
+		if n.needsPosition() {
 			crashed = append(crashed, n)
 		}
 	}
@@ -152,6 +152,36 @@ func stopped(w *world) *steps.Move {
 	return w.blockedStart()
 }
 
+// startable returns the stopped nodes without those that cannot start, which must not block the others.
+func (w *world) startable() []*node {
+	return slices.DeleteFunc(w.inState(isStopped), func(n *node) bool {
+		return n.reading.StartFailure != nil || newRejoin(w).obstacle(n) != nil
+	})
+}
+
+func (n *node) needsPosition() bool {
+	p := n.position
+	return p.none == "" && p.unknown == "" && (p.recover || n.mayBeBroken())
+}
+
+// startByIST returns a start that goes before any SST, or nil. An SST can take hours and lock its donor. Meanwhile,
+// this node could serve clients, and would lose its chance of an IST.
+func (w *world) startByIST() *steps.Move {
+	list := w.startable()
+	if slices.ContainsFunc(list, (*node).needsPosition) { // the others are not started before its position is known
+		return nil
+	}
+	for _, n := range list {
+		if n.fate.Rebuild != "" {
+			continue
+		}
+		if m := newRejoin(w).startNode(n); m != nil && m.Kind == steps.Act && m.Code == string(galera.ProspectIST) {
+			return m
+		}
+	}
+	return nil
+}
+
 func (j *rejoin) startNode(n *node) *steps.Move {
 	if why := j.whyClaimIsApart(n); why != "" {
 		return j.rejoinBySST(n, why)
@@ -168,7 +198,6 @@ func (j *rejoin) startNode(n *node) *steps.Move {
 		Will: []string{
 			n.Name + " starts and joins " + names(j.inState(inPrimary)) + ".",
 			describeTransfer(forecast.Kind, words),
-			"The next node follows when " + n.Name + " is Synced.",
 		},
 	}
 	if forecast.Kind == galera.ProspectIST && !j.proven(n) {
@@ -356,7 +385,7 @@ func silent(w *world) *steps.Move {
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(a.live) - bit(b.live) }) // a missing node comes first
 	for _, n := range list {
 		return w.reach.askUnreadable(n, []*node{n},
-			"The cluster runs without "+n.Name+". It is unknown whether its server runs: "+n.hostError()+".",
+			prose.Join("The cluster runs without "+n.Name, "It is unknown whether its server runs", n.hostError()),
 			n.Name+" is left out, and the cluster continues without it.")
 	}
 	for _, n := range w.inState(rejectsUs) {

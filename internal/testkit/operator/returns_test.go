@@ -69,6 +69,22 @@ func TestANodeThatOnlyWaitsIsNotStopped(t *testing.T) {
 	})
 }
 
+func TestAnISTGoesBeforeAnSST(t *testing.T) {
+	for _, text := range []string{
+		"stop db2, wipe db2, stop db3, write db1",
+		"cut db2, bootstrap db2, stop db2, heal, stop db3, write db1", // db2 has diverged
+	} {
+		afterHistory(t, parseHistory(text), func(s *staged) {
+			serves := func(node string) bool { return s.status(node)["wsrep_cluster_status"] == string(primary) }
+			p := s.newPerson("db1")
+			p.leaves = func(*Console) bool { return serves("db2") || serves("db3") }
+			if p.recover(s.t.Context()); serves("db2") || !serves("db3") {
+				s.t.Errorf("%s: want db3 back before db2\n%s", text, p.transcript())
+			}
+		})
+	}
+}
+
 // flap is a link to a lost site that works for a while, again and again.
 type flap struct {
 	far      farSite
