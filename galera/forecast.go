@@ -356,13 +356,13 @@ func (f *JoinForecast) margin() string {
 	}
 	switch {
 	case f.Endless:
-		return "and with no writes now, that stays possible"
+		return "and an IST stays possible while nothing is written"
 	case f.Rate.Known && !f.Full && f.Span < time.Minute: // only how long the cache has been filling
-		return "and that stays possible until the gcache is full"
+		return "and an IST stays possible until the gcache is full"
 	case f.Rate.Known:
-		return "and that stays possible for " + least + phrase.Roughly(f.Span) + " at the current write rate"
+		return "and an IST stays possible for " + least + phrase.Roughly(f.Span) + " at the current write rate"
 	}
-	return "and that stays possible for " + least + phrase.Count(int(f.Left.V), "write-set")
+	return "and an IST stays possible for " + least + phrase.Count(int(f.Left.V), "write-set")
 }
 
 // GroupRate returns the highest rate of write-sets a second that any member reports. Time paused by flow control is

@@ -107,7 +107,7 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		nodes  []*model.Node
 		want   string
 	}{
-		"IST":                   {joinerAt(90_000), []*model.Node{a, b}, "IST from b: it lacks 10,000 write-sets, and that stays possible for at least 2 hours at the current write rate"},
+		"IST":                   {joinerAt(90_000), []*model.Node{a, b}, "IST from b: it lacks 10,000 write-sets, and an IST stays possible for at least 2 hours at the current write rate"},
 		"the window has passed": {joinerAt(100), []*model.Node{b}, "SST from b: the group's gcache has moved past it by 50,291 write-sets"},
 		"another history":       {Joiner{UUID: foreignHistory, Seqno: model.N(5)}, []*model.Node{a, b}, "SST from a: its data belongs to another history"},
 		"no history":            {Joiner{UUID: strings.Repeat("0", 8) + "-0000-0000-0000-000000000000", Seqno: model.N(-1)}, []*model.Node{a, b}, "SST from a: its data belongs to no history"},

@@ -251,7 +251,7 @@ func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 	for _, key := range []string{"y", "Enter"} {
 		withPlan(t, console.Options{}, 80, 24, refusedPlan, func(s *screen, r *fakeRunner) {
 			s.Press("!").Has("REFUSED: db1 does not answer", "FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
-			s.Press(key).Notice().Has("not run: db1 does not answer")
+			s.Press(key).Notice().Has("Nothing was run. db1 does not answer")
 			if len(r.plans) > 0 {
 				t.Errorf("%s ran a refused plan", key)
 			}
@@ -305,7 +305,7 @@ func TestNothingIsRunWithoutNewsFromTheCluster(t *testing.T) {
 	withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("!")
 		close(s.feed.ch)
-		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("y").Notice().Has("not run: no data")
+		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("y").Notice().Has("Nothing was run. No data")
 		if len(r.plans) > 0 {
 			t.Error("ran on what was")
 		}

@@ -209,6 +209,6 @@ func TestADangerousCommandOfTheUserIsNeverAboutThePast(t *testing.T) {
 	watch(t, gone, console.Options{Commands: own, Privacy: true}, 120, 30, func(s *screen) {
 		s.Tick(5).Press("[", "\x1bOR").Notice().Has("the screen shows the past")
 		s.Press("z", "Down", "Down", "Down", "Down", "\x1bOR").Has("Run stop it?", "1000", "created_at > ?").Lacks("2026-01-01").Lacks("report")
-		s.Tick(6).Press("y").Notice().Has("not run: thread 1000 on db1 has ended")
+		s.Tick(6).Press("y").Notice().Has("Nothing was run. Thread 1000 on db1 has ended")
 	})
 }

@@ -163,7 +163,7 @@ func TestAThreadThatEndsUnderTheDialogIsNotKilled(t *testing.T) {
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		toQueries(s).Press("x").Has("Run this?").Tick(2).
 			Has("thread 1000 on db1", "its connection has", "REFUSED", "Kill the query of thread 1000").Lacks("Run this?")
-		s.Golden("kill-gone-80x24", false).Press("y").Notice().Has("not run")
+		s.Golden("kill-gone-80x24", false).Press("y").Notice().Has("Nothing was run")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}

@@ -122,7 +122,7 @@ func TestANodeThatDiesUnderAnOpenPlanIsNotTouched(t *testing.T) {
 				if err := sim.Do(demo.Action{Do: c.do, Node: "db2"}); err != nil {
 					t.Fatal(err)
 				}
-				s.shows(c.said...).Press("Enter").shows("not run: db2 does not answer")
+				s.shows(c.said...).Press("Enter").shows("Nothing was run. db2 does not answer")
 			})
 		})
 	}

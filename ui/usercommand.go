@@ -139,7 +139,7 @@ func (m *confirmUserMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case k.String() == "y":
 		s.Mode = nil
 		if t := m.run.of; t != nil && !stillRunning(s.Present(), t) {
-			s.Notify(fmt.Sprintf("not run: thread %d on %s has ended or is idle now", t.ID, t.Node.Name))
+			s.Notify(fmt.Sprintf("Nothing was run. Thread %d on %s has ended or is idle now.", t.ID, t.Node.Name))
 			return nil
 		}
 		return m.run.launch()

@@ -65,7 +65,8 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Title: title, Found: rowsOf(nodes), Means: means,
 		Will: []string{
-			"Each server runs its crash recovery and exits. It joins no cluster and takes no clients.",
+			phrase.Agree(len(nodes), "The", "Each") + " server runs its crash recovery and exits. " +
+				"It joins no cluster and takes no clients.",
 		},
 		Question: &steps.Question{
 			Need: steps.NeedPosition, Nodes: ids(nodes), Answers: []string{word},

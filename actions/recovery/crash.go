@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -75,7 +76,7 @@ func (cr *crash) requireHosts() *steps.Move {
 		return nil
 	}
 	n := list[0]
-	means := "It is unknown whether the server of " + n.Name + " runs: " + n.hostError() + ". " + crashMeans
+	means := prose.Join("It is unknown whether the server of "+n.Name+" runs", n.hostError(), crashMeans)
 	return cr.reach.askUnreadable(n, list, means, lostOrSplit(n))
 }
 

@@ -65,7 +65,7 @@ func TestAFullCrash(t *testing.T) {
 		},
 		{
 			"the most advanced is to be marked", func(fixture) {}, "full-crash act mark-bootstrap db2",
-			[]string{"seqno 1007", "db1 host the server is down, position " + history + ":1000", "db3 host"},
+			[]string{"seqno 1007", "db1 host the server is down, and its position is " + history + ":1000", "db3 host"},
 		},
 		{"the most advanced is marked", func(t fixture) { t.safe(2) }, "full-crash act bootstrap db2", nil},
 		{"a less advanced one is marked", func(t fixture) { t.safe(1) }, "full-crash act mark-bootstrap db2", []string{"safe_to_bootstrap 1"}},
@@ -85,7 +85,7 @@ func TestAFullCrash(t *testing.T) {
 		{
 			"one has no history", func(t fixture) { t.Readings["db2:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1} },
 			"full-crash act mark-bootstrap db3",
-			[]string{"db2 host the server is down, position none: its data belongs to no history"},
+			[]string{"db2 host the server is down, and it has no usable position, since its data belongs to no history"},
 		},
 		{"one has no database", func(t fixture) {
 			t.Readings["db2:3306"].State.Grastate.Value, t.Readings["db2:3306"].State.Empty = nil, true

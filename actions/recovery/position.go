@@ -25,7 +25,7 @@ func (n *node) rows() []model.Evidence {
 	case inPrimary, isJoining, nonPrimary, outside:
 		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoText(s.LastCommitted)))}
 	case isStopped:
-		out := append([]model.Evidence{row(n.Name, "host", "the server is down, position "+n.position.text())},
+		out := append([]model.Evidence{row(n.Name, "host", "the server is down, and "+n.position.text())},
 			hostRows(n)...)
 		if a := n.attempt; a != nil {
 			out = append(out, attemptRows(n, a)...)
@@ -127,13 +127,13 @@ func (p position) usable() bool { return p.none == "" && p.unknown == "" && p.Ex
 func (p position) text() string {
 	switch {
 	case p.unknown != "":
-		return "unknown: " + p.unknown
+		return "its position is unknown, since " + p.unknown
 	case p.none != "":
-		return "none: " + p.none
+		return "it has no usable position, since " + p.none
 	case p.recover:
-		return "unknown until it is recovered"
+		return "its position is unknown until it is recovered"
 	}
-	return p.String()
+	return "its position is " + p.String()
 }
 
 func (n *node) wasOutvoted() bool {
@@ -160,7 +160,7 @@ func (w *world) positionOf(n *node) position {
 	case r.IncompleteSST():
 		return position{none: "a state transfer to it never finished, so its data is incomplete"}
 	case r.State.Empty:
-		return position{none: "there is no database in its data directory: it needs an SST"}
+		return position{none: "there is no database in its data directory, so it needs an SST"}
 	case n.contained:
 		return position{none: "its data belongs to the old history"}
 	case n.chosenAgainst:

@@ -3,6 +3,7 @@ package dialogs
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
 
@@ -250,7 +251,7 @@ func (m *DialogMode) leaveRefused(s *console.Console, k tea.KeyPressMsg, why str
 		return
 	}
 	if k.String() != "X" || m.Plan == nil || m.Plan.Action != "kill-query" {
-		m.Leave(s, "not run: "+s.RedactPlan(why))
+		m.Leave(s, prose.Join("Nothing was run.", s.RedactPlan(why)))
 		return
 	}
 	s.Mode = m.under

@@ -37,7 +37,7 @@ func relief(s *console.Console, r *console.Running) (draw.Style, string) {
 	case since < settles:
 		return s.St.Dim, "Watching whether writes go on."
 	case writesStall(now):
-		return s.St.Crit, "Writes still stall " + phrase.Span(since) + " later. Go back: the verdict has the next step."
+		return s.St.Crit, "Writes still stall " + phrase.Span(since) + " later. The verdict says why."
 	case !writes.Known:
 		return s.St.Warn, "Whether writes go on is unknown: no Synced node reports its commits."
 	}
@@ -72,5 +72,5 @@ func (m *RunMode) waitersRelief(s *console.Console) (draw.Style, string) {
 		return s.St.Dim, "Watching whether the waiting clients go on."
 	}
 	return s.St.Crit, phrase.Number(left, "client still waits", "clients still wait") +
-		". Go back: the verdict has the next step."
+		". The verdict says why."
 }

@@ -73,12 +73,13 @@ func Of(p *actions.Plan, lost ...string) Form {
 			f.Details = append(f.Details, line)
 		}
 	}
-	if len(p.Declared) > 0 {
-		f.Summary = append(f.Summary, Line{Kind: Declared, Text: `"` + strings.Join(p.Declared, `", "`) + `"`})
-	}
 	if len(p.Steps) > 0 {
 		f.Risks = risks(p, lost)
 		f.Summary = append(f.Summary, linesOf(Effect, p.Effects, slices.Concat(f.Risks, p.Risks))...)
+	}
+	if len(p.Declared) > 0 {
+		text := `You have declared "` + strings.Join(p.Declared, `" and "`) + `".`
+		f.Summary = append(f.Summary, Line{Kind: Effect, Text: text})
 	}
 	f.Summary = append(f.Summary, linesOf(LeftOut, ByReason(p.Excluded), []string{p.Refused})...)
 	f.Commands = linesOf(Route, []string{p.Route}, nil)
