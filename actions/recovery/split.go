@@ -33,7 +33,7 @@ func bootstrappedAlone(w *world) *steps.Move {
 	saysMore := func(e model.Evidence) bool { return !slices.Contains(sideVariables, e.Variable) }
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(), Routine: slices.DeleteFunc(slices.Clone(f.Evidence), saysMore),
-		Means: f.Title + ". It rejoins by SST only, after its data has been copied." + otherWay,
+		Means: f.Title + ". " + n.Name + " rejoins by SST only, after its data has been copied." + otherWay,
 	})
 }
 

@@ -87,7 +87,7 @@ var fileRows = []*hostRow{
 		describe: func(c *hostCase, p *actions.Plan) {
 			say(p, "The data of "+c.node.Name+" is not touched.")
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
-				risk.Add(p, "The data is that of an unfinished SST, so the next start needs a full copy.")
+				risk.Add(p, "The last SST was not finished, so the next start needs a full copy.")
 			}
 		},
 		verify: "The data directory is listed again.",

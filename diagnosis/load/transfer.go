@@ -176,7 +176,7 @@ func donorStuck(v *rule.View) []model.Finding {
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
 			Title: fmt.Sprintf("%s has been a donor for %s without a joiner", n.Name, phrase.Span(lasted)),
-			Why:   "Until it ends, the node stays desynced, cannot serve another joiner, and lags without slowing the group.",
+			Why:   "Until its transfer ends, the node stays desynced, lags, and cannot serve another joiner.",
 			Do:    []string{"Run galeratop recover: it checks the host of " + n.Name + " first, and then proposes the next safe step."},
 			Rivals: []model.Rival{
 				{

@@ -37,7 +37,7 @@ func concurrentPrimaries(f *Facts, _ Members) *Conflict {
 	}
 	c := &Conflict{
 		Code: CodeConcurrent, Title: "Which side do you keep?", Means: SplitMeans,
-		Advice: "At the load balancer, stop the writes to the side that you will give up now.",
+		Advice: "At the load balancer, first stop the writes to the side that you give up.",
 	}
 	c.Kept, c.KeptBy, c.Sides = f.Kept, f.KeptBy, f.Primaries
 	return c
