@@ -58,16 +58,25 @@ func Line(s *model.Snapshot, width int) string {
 	if n == nil {
 		return ""
 	}
-	w, writes := n.Found.Work, "; NO WRITES"
-	if len(Writers(s)) > 0 {
-		writes = "; writes ok"
-	}
+	w, writes := n.Found.Work, "; "+describeWrites(s)
 	for figures := Figures(w); ; figures = figures[:len(figures)-1] {
 		text := []rune(n.Name + " " + string(w.Phase) + bar(w) + " " + strings.Join(figures, ", "))
 		if room := max(width-len(writes), 0); len(text) <= room || len(figures) == 1 {
 			return string(text[:min(len(text), room)]) + writes
 		}
 	}
+}
+
+// describeWrites names a donor that is locked, since its clients wait even while other members take writes.
+func describeWrites(s *model.Snapshot) string {
+	locked := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return isLocked(s, n) })
+	switch {
+	case len(locked) > 0 && len(openToWrites(s)) > 0:
+		return "no writes on " + phrase.Some(lookup.Names(locked))
+	case len(Writers(s)) > 0:
+		return "writes ok"
+	}
+	return "NO WRITES"
 }
 
 func busiest(s *model.Snapshot) *model.Node {
@@ -107,15 +116,18 @@ const PrepareBackup = "install mariadb-backup and socat on all nodes, and set ws
 
 // Writers returns the members on which clients can write now.
 func Writers(s *model.Snapshot) []*model.Node {
+	stalls := func(f model.Finding) bool { return StallsClients(f.Rule) && f.Level == model.LevelCritical }
+	if slices.ContainsFunc(s.Findings, stalls) {
+		return nil
+	}
+	return openToWrites(s)
+}
+
+// openToWrites returns the members that would take a write, unless the whole cluster stalls.
+func openToWrites(s *model.Snapshot) []*model.Node {
 	ruling := judge.Of(s)
 	return lookup.Where(s.Members().Nodes, func(n *model.Node) bool {
-		stalled := slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
-			return StallsClients(f.Rule) && f.Level == model.LevelCritical
-		})
-		if !n.Up() || stalled {
-			return false
-		}
-		return n.Status().InPrimary() && ruling.Passes(n.ID, model.PoolWrites) && !isLocked(s, n)
+		return n.Up() && n.Status().InPrimary() && ruling.Passes(n.ID, model.PoolWrites) && !isLocked(s, n)
 	})
 }
 
