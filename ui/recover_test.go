@@ -408,7 +408,7 @@ func TestAStepThatWasConfirmedWithAnEarlierOneBeginsByItself(t *testing.T) {
 	agreed := actMove()
 	agreed.Agreed = true
 	withRecovery(t, agreed, console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Has("Bootstrap the cluster from db2", "It starts in a moment", "Esc stop it")
+		s.Has("Bootstrap the cluster from db2", "It starts in a moment", "Esc do not start it")
 		s.Tick(3).Has("── Running  ", "galera_new_cluster")
 		g.wants(t, "start Bootstrap the cluster from db2")
 	})
@@ -429,6 +429,16 @@ func TestNothingFollowsByItselfAfterEscInAStep(t *testing.T) {
 		close(g.run.news)
 		s.settle().Tick(5).Has("── Confirm")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
+	})
+}
+
+func TestAConfirmedStepDoesNotWaitBecauseItHasReplacedAQuestion(t *testing.T) {
+	agreed := actMove()
+	agreed.Agreed = true
+	withRecovery(t, positionMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+		g.set(agreed)
+		s.Tick(4)
+		g.wants(t, "start Bootstrap the cluster from db2")
 	})
 }
 

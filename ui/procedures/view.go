@@ -301,7 +301,7 @@ func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 	esc := "back"
 	switch {
 	case w.startsSoon():
-		esc = "stop it"
+		esc = "do not start it"
 	case w.instead && w.move != nil && w.move.Kind == steps.Act:
 		esc = "back to the first choice"
 	case w.instead:

@@ -178,7 +178,7 @@ func (w *Walkthrough) beginStep(s *console.Console, before *steps.Move, news boo
 	w.shownAt, w.errText, w.marked, w.Top = s.Now(), "", 0, 0
 	w.typed.Text, w.keyNote = nil, ""
 	switch {
-	case !news, isPassive(w.shown()):
+	case !news, isPassive(w.shown()), w.startsSoon(): // a step that is confirmed already takes no answer
 		w.changed = ""
 	case before != nil && needsDecision(before):
 		w.changed = before.Title
