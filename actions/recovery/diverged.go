@@ -20,8 +20,8 @@ func diverged(w *world) *steps.Move {
 			continue
 		}
 		if why := n.fate.Rebuild; why != "" {
-			if n.state == isStopped && w.startByIST() != nil {
-				continue
+			if n.state == isStopped && w.nextIST() != nil {
+				continue // that start goes first
 			}
 			if m := newRejoin(w).rejoinBySST(n, why); m != nil {
 				return m

@@ -139,6 +139,11 @@ func TestASingleNode(t *testing.T) {
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
 			t.running(3)
 		}, "cut-off watch: cut-off (db3)", []string{"instead cut-off act service-stop db3"}},
+		{"its log may say why it is outside", newFixture(3), func(t fixture) {
+			t.view(1, 2)
+			t.alone(3)
+			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
+		}, "cut-off ask read: (db3)", nil},
 		{"its container is in a restart loop", oneStopped(), func(t fixture) {
 			t.running(3).State.Server.Value.Loops = true
 		}, "hung watch: unresponsive (db3)", []string{"restart policy"}},

@@ -81,6 +81,9 @@ func cutOff(w *world) *steps.Move {
 			means := "The members have evicted " + n.Name + ", and let it back in only after a restart."
 			return newRejoin(w).restart(n, steps.Move{Found: rowsOf(w.members), Means: means})
 		}
+		if n.state == outside && n.reading == nil && w.hasHostAccess() {
+			return askRead([]*node{n}, n.Name+" runs outside the cluster. Its error log says whether it can still join.")
+		}
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: rowsOf(w.members),
 			Title: "Waiting for " + n.Name + " to find the Primary Component",
@@ -124,13 +127,13 @@ func stopped(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if m := w.startByIST(); m != nil {
+	if m := w.nextIST(); m != nil {
 		return m
 	}
 	list := w.startable()
 	var crashed []*node
 	for _, n := range list {
-		if n.needsPosition() {
+		if n.needsCrashRecovery() {
 			crashed = append(crashed, n)
 		}
 	}
@@ -152,34 +155,40 @@ func stopped(w *world) *steps.Move {
 	return w.blockedStart()
 }
 
-// startable returns the stopped nodes without those that cannot start, which must not block the others.
+// startable returns the stopped nodes that can start. One that cannot must not block them.
 func (w *world) startable() []*node {
 	return slices.DeleteFunc(w.inState(isStopped), func(n *node) bool {
 		return n.reading.StartFailure != nil || newRejoin(w).obstacle(n) != nil
 	})
 }
 
-func (n *node) needsPosition() bool {
+// needsCrashRecovery reports whether a stopped node has a position that only a run of its server can show.
+func (n *node) needsCrashRecovery() bool {
 	p := n.position
 	return p.none == "" && p.unknown == "" && (p.recover || n.mayBeBroken())
 }
 
-// startByIST returns a start that goes before any SST, or nil. An SST can take hours and lock its donor. Meanwhile,
-// this node could serve clients, and would lose its chance of an IST.
-func (w *world) startByIST() *steps.Move {
+// nextIST returns the step that starts a node by IST, or nil. It goes before any SST, which can take hours and lock its
+// donor. A node that waited for that might no longer get an IST.
+func (w *world) nextIST() *steps.Move {
 	list := w.startable()
-	if slices.ContainsFunc(list, (*node).needsPosition) { // the others are not started before its position is known
+	if slices.ContainsFunc(list, (*node).needsCrashRecovery) { // no node is started before all positions are known
 		return nil
 	}
 	for _, n := range list {
 		if n.fate.Rebuild != "" {
 			continue
 		}
-		if m := newRejoin(w).startNode(n); m != nil && m.Kind == steps.Act && m.Code == string(galera.ProspectIST) {
+		if m := newRejoin(w).startNode(n); startsByIST(m) {
 			return m
 		}
 	}
 	return nil
+}
+
+// startsByIST goes by the code of a start, which is its forecast.
+func startsByIST(m *steps.Move) bool {
+	return m != nil && m.Kind == steps.Act && m.Code == string(galera.ProspectIST)
 }
 
 func (j *rejoin) startNode(n *node) *steps.Move {
