@@ -39,7 +39,7 @@ func summary(p *Plan, steps []Progress, stopped, note string) string {
 	case complete && p.OnHost(): // the other steps have only prepared the last
 		return prose.Join(last, note)
 	case complete:
-		return prose.Sentence(cmp.Or(note, "All steps are done."))
+		return prose.Sentence(cmp.Or(note, "This is done."))
 	}
 	return prose.Join(tally(count, total), stopped, note)
 }

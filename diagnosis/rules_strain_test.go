@@ -176,8 +176,8 @@ func TestASlowerStatementLeadsToItsIndexOnANodeThatIsNotSaturated(t *testing.T) 
 	const ms, day = time.Millisecond, 24 * time.Hour
 	lostIndex := digesting(history{day, ms, 400 * ms, 1, 1e6}, history{day, ms, ms, 1, 1}, 1)
 	s := diagnosed(Rules(), 12, together(scanning(4, "Sending data"), lostIndex))
-	if len(s.Findings) != 1 || s.Findings[0].Action != clue.Explain || s.Findings[0].Blame.Form == "" {
-		t.Errorf("want the action %s with its statement, got %+v", clue.Explain, s.Findings)
+	if len(s.Findings) != 1 || s.Findings[0].Action != clue.JustExplain || s.Findings[0].Blame.Form == "" {
+		t.Errorf("want the action %s with its statement, got %+v", clue.JustExplain, s.Findings)
 	}
 }
 

@@ -320,7 +320,7 @@ func (f *JoinForecast) Describe(s *model.Snapshot) string {
 	if n := s.Node(f.Donor); n != nil {
 		from = " from " + n.Name
 	} else if len(f.candidates) > 1 {
-		from = " from one of " + phrase.And(lookup.Names(f.candidates))
+		from = " from " + phrase.Or(lookup.Names(f.candidates))
 	}
 	switch f.Kind {
 	case ProspectIST:

@@ -144,9 +144,9 @@ func (k *killPlanner) connectionEffects() {
 func (k *killPlanner) queryEffects() {
 	p := k.plan
 	if k.rollback > 0 {
-		const text = "Of %s, only those of the killed statement are rolled back, in at most %s. " +
-			"The client can still commit the earlier ones. X rolls back all."
-		risk.Add(p, fmt.Sprintf(text, phrase.Count(int(k.rollback), "changed row"), span(k.longest)))
+		const text = "Up to %s rolled back, in at most %s. If earlier statements of a transaction have " +
+			"changed rows, the client can still commit those, unless X ends it."
+		risk.Add(p, fmt.Sprintf(text, phrase.Number(int(k.rollback), "changed row is", "changed rows are"), span(k.longest)))
 	}
 	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
 		risk.Add(p, "A statement that waits for a row gets error 1213 and loses its transaction, "+

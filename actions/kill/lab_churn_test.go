@@ -188,8 +188,9 @@ func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	}
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	ch := startChurn(t, c)
-	var killed, refused int64
-	for kind := Query; killed < want && refused < want && ch.innocent.Load() == 0; kind = 1 - kind {
+	var killed, missed int64
+	for run := 0; killed < want && missed < want && ch.innocent.Load() == 0; run++ {
+		kind := []Kind{Query, Connection}[run%2]
 		var chosen map[threads.ThreadKey]*victim
 		tick := console.Latest().Tick
 		console.Until("victims", func(s *model.Snapshot) bool {
@@ -199,10 +200,10 @@ func nobodyElse(t *testing.T, c *cluster.Cluster) {
 			return len(chosen) > 0
 		})
 		done := killAll(t, console, kind, chosen)
-		killed, refused = killed+done, refused+int64(len(chosen))-done
+		killed, missed = killed+done, missed+int64(len(chosen))-done
 	}
 	console.Until("the last ones have noticed", func(*model.Snapshot) bool { return ch.ended.Load() >= killed })
-	t.Logf("%d kills and %d refusals, beside %d short connections", killed, refused, ch.connections.Load())
+	t.Logf("%d kills done and %d not, beside %d short connections", killed, missed, ch.connections.Load())
 	if ch.innocent.Load() != 0 || ch.ended.Load() != killed || killed < want {
 		t.Errorf("want at least %d kills that end their victims only, got %d that ended %d victims and %d others",
 			want, killed, ch.ended.Load(), ch.innocent.Load())
@@ -220,7 +221,7 @@ func killAll(t *testing.T, console *actiontest.Console, kind Kind, chosen map[th
 	for _, keys := range byNode {
 		runs[console.Start(t.Context(), plan(console, kind, keys...))] = keys
 	}
-	spared := maps.Clone(chosen)
+	unkilled := maps.Clone(chosen)
 	for run, keys := range runs {
 		for i, s := range run.Result().Steps {
 			step := &run.Plan.Steps[i]
@@ -228,12 +229,12 @@ func killAll(t *testing.T, console *actiontest.Console, kind Kind, chosen map[th
 				t.Logf("%s: %s: %s", step.Text, s.Stage, s.Text)
 				continue
 			}
-			delete(spared, keys[step.Target])
+			delete(unkilled, keys[step.Target])
 			done++
 		}
 	}
-	for _, v := range spared {
-		v.chosen.Store(0)
+	for _, v := range unkilled {
+		v.chosen.Store(0) // from now on, its end counts as an innocent one
 	}
 	return done
 }

@@ -161,8 +161,8 @@ func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actio
 	return actions.Verifying, t.pending(p, trx, now)
 }
 
-// transactionsLag is how long InnoDB's cached list may still show a transaction that has ended with its statement.
-const transactionsLag = 500 * time.Millisecond
+// transactionsCachedFor is how long InnoDB's cached list may still show a transaction that has ended with its statement.
+const transactionsCachedFor = 500 * time.Millisecond
 
 // afterStatement is progress for a thread whose statement has ended.
 func (t *killTarget) afterStatement(trx *model.Transaction, now time.Time) (actions.Stage, string) {
@@ -170,7 +170,7 @@ func (t *killTarget) afterStatement(trx *model.Transaction, now time.Time) (acti
 		t.ended = now
 	}
 	text := "The statement ended after " + span(t.ended.Sub(t.Hit.At)) + "."
-	if trx != nil && now.Sub(t.ended) < transactionsLag {
+	if trx != nil && now.Sub(t.ended) < transactionsCachedFor {
 		return actions.Verifying, text
 	}
 	return actions.Done, text + " " + stillOpen(trx)

@@ -73,7 +73,7 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 		}
 		stage, text := target.progress(c.kind, seen, now)
 		if !target.ended.IsZero() {
-			stage, text = target.progress(c.kind, seen, now.Add(transactionsLag))
+			stage, text = target.progress(c.kind, seen, now.Add(transactionsCachedFor))
 		}
 		if stage != c.stage || !strings.Contains(text, c.text) {
 			t.Errorf("%s: %s %q, want %s %q", name, stage, text, c.stage, c.text)

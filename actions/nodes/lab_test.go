@@ -88,7 +88,7 @@ func drainAndBack(t *testing.T, c *cluster.Cluster) {
 func drainAndDisconnect(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	client := actiontest.LabClient(t, c.Node(2), "acting")
-	p := mustRun(console, "db2", "drain-kill", "", "All steps are done")
+	p := mustRun(console, "db2", "drain-kill", "", "This is done")
 	if err := actiontest.Drain(t.Context(), client, "SELECT 1"); err == nil || refusedByNode(err) {
 		t.Errorf("the client got %v, its connection is still there", err)
 	}
@@ -144,7 +144,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT60S;evs.suspect_timeout=PT50S'"))
 	}
 	actiontest.Must(t, c.Node(3).Hang())
-	mustRun(console, "db3", "evict", "", "All steps are done")
+	mustRun(console, "db3", "evict", "", "This is done")
 	for _, i := range []int{1, 2} {
 		if got := actiontest.Status(t, c.Node(i), "wsrep_cluster_size"); got != "2" {
 			t.Errorf("db%d sees %s members", i, got)
@@ -156,7 +156,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		return n.Up() && n.Status().ClusterStatus == model.Disconnected
 	})
 	reconnectAtRisk(console, "db3")
-	mustRun(console, "db3", "unevict", "", "All steps are done")
+	mustRun(console, "db3", "unevict", "", "This is done")
 	for _, n := range c.Nodes() {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S'"))
 	}

@@ -37,7 +37,7 @@ func (v *outlook) ahead(m *steps.Move) []string {
 		return append(stops, starts...)
 	}
 	if len(v.inState(nonPrimary)) > 0 {
-		return slices.Concat(stops, []string{"Make the most advanced node Primary"}, starts)
+		return slices.Concat(stops, []string{"Make the component of the most advanced node Primary"}, starts)
 	}
 	// Which node comes first is not known yet.
 	others := slices.Repeat([]string{"Rejoin the next node"}, max(0, len(starts)-1))

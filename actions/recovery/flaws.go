@@ -38,9 +38,11 @@ func (w *world) repairFor(n *node) *repair.Steps {
 
 func askRepair(n *node, fix *repair.Steps) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Ask, Code: codeRepair, Name: damagedName, Node: n.ID, Title: "Repair a table on " + n.Name,
+		Kind: steps.Ask, Code: codeRepair, Name: damagedName, Node: n.ID,
+		Title: "Repair a table on " + n.Name + " by hand",
 		Found: []model.Evidence{row(n.Name, "error log", model.LogQuote+n.Flaw(model.FlawDamaged).Proof)},
-		Means: "The server can repair this table without an SST. It drops the rows that it cannot read, and says OK.",
+		Means: "Run the commands below yourself. The server can repair this table without an SST. " +
+			"It drops the rows that it cannot read, and says OK.",
 		Will: []string{
 			"Have " + n.Name + " write the table to its files: " + fix.Flush,
 			"Copy the files as root on its host, and go on only if that has worked: " + fix.Copy,

@@ -25,7 +25,7 @@ func (n *node) rows() []model.Evidence {
 	case inPrimary, isJoining, nonPrimary, outside:
 		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoText(s.LastCommitted)))}
 	case isStopped:
-		out := append([]model.Evidence{row(n.Name, "host", "the server is down, and "+n.position.text())},
+		out := append([]model.Evidence{row(n.Name, "host", "the server is down, and "+n.position.clause())},
 			hostRows(n)...)
 		if a := n.attempt; a != nil {
 			out = append(out, attemptRows(n, a)...)
@@ -124,7 +124,7 @@ type position struct {
 // usable reports whether the position is known, and a cluster could go on from it.
 func (p position) usable() bool { return p.none == "" && p.unknown == "" && p.Exact() }
 
-func (p position) text() string {
+func (p position) clause() string {
 	switch {
 	case p.unknown != "":
 		return "its position is unknown, since " + p.unknown
@@ -158,9 +158,9 @@ func (w *world) positionOf(n *node) position {
 	case !left.Known():
 		return position{unknown: "its data directory cannot be listed: " + left.Unknown}
 	case r.IncompleteSST():
-		return position{none: "a state transfer to it never finished, so its data is incomplete"}
+		return position{none: "a state transfer to it never finished"}
 	case r.State.Empty:
-		return position{none: "there is no database in its data directory, so it needs an SST"}
+		return position{none: "there is no database in its data directory"}
 	case n.contained:
 		return position{none: "its data belongs to the old history"}
 	case n.chosenAgainst:

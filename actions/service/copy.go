@@ -72,8 +72,8 @@ func (c *hostCase) copyText() string {
 	if len(data.Elsewhere) > 0 {
 		place += " and " + place + ".elsewhere"
 	}
-	return fmt.Sprintf("The copy of %s takes %s until you remove it with %s. It is in %s.",
-		c.node.Name, sizeText(bytes+data.ElsewhereSize, measured), removal, place)
+	return fmt.Sprintf("The copy of %s is in %s, and uses %s. Remove it later with %s.",
+		c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
 }
 
 func isCopied(c *hostCase) (actions.Stage, string) {

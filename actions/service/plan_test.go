@@ -52,7 +52,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
 		{
 			CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode,
-			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "takes 20 GiB",
+			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "uses 20 GiB",
 		},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 1005) }, actions.LevelCluster,
@@ -81,7 +81,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		},
 		{
 			ClearLeftovers, func(m *machines) { m.stop(1, 990); m.state(1).Leftovers.Value = []string{"sst_in_progress", ".sst"} }, actions.LevelNode,
-			"rm -- /var/lib/mysql/sst_in_progress", "an unfinished SST",
+			"rm -- /var/lib/mysql/sst_in_progress", "SST was not finished",
 		},
 		{
 			MarkSafe, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,

@@ -242,8 +242,9 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 	if len(full) > 0 {
 		does = "saturates " + nodeList(v, full)
 		relief.Offer(&f, n, top.Form)
-	} else if f.Level >= model.LevelWarning { // nothing shows that kills would help others
-		f.Action, f.Blame.Form = clue.Explain, top.Form
+	} else if f.Level >= model.LevelWarning {
+		// The node is not saturated, so kills might help nobody.
+		f.Action, f.Blame.Form = clue.JustExplain, top.Form
 	}
 	if len(full) == len(f.Nodes) {
 		does = "saturates " + phrase.Agree(len(full), "it", "them")

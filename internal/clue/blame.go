@@ -6,7 +6,7 @@ import "time"
 const (
 	StopStatement = "stop-statement"
 	FindIndex     = "find-index" // of a statement that must not be killed
-	Explain       = "explain"    // finds the index of a statement that is not known to harm others
+	JustExplain   = "explain"    // FindIndex without a query rule, where no other client is known to suffer
 	CloseIdle     = "close-idle"
 	LimitAccount  = "limit-account"
 	LiftLimit     = "lift-limit"

@@ -189,5 +189,5 @@ func (v *Survey) poolWarning(s *model.Snapshot) []string {
 func HelpsReadOnly(s *model.Snapshot, f *model.Finding) bool {
 	isProxySQL := func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }
 	endsSessions := f.Action == clue.CloseIdle && slices.ContainsFunc(s.Balancers, isProxySQL)
-	return f.Action == clue.FindIndex || f.Action == clue.Explain || f.Action == clue.RefuseStatement || endsSessions
+	return f.Action == clue.FindIndex || f.Action == clue.JustExplain || f.Action == clue.RefuseStatement || endsSessions
 }

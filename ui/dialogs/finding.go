@@ -27,7 +27,7 @@ var killActions = map[string]struct {
 // overloadActions names the remedies that aim at a statement or an account.
 var overloadActions = map[string]string{
 	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
-	clue.FindIndex: "find its index", clue.Explain: "find its index", clue.LiftLimit: "lift the limit",
+	clue.FindIndex: "find its index", clue.JustExplain: "find its index", clue.LiftLimit: "lift the limit",
 	clue.RefuseStatement: "refuse the statement in ProxySQL", clue.RemoveQueryRule: "remove the rule",
 }
 
@@ -103,8 +103,11 @@ func relieve(s *console.Console, f *model.Finding) {
 			return
 		}
 	}
-	cures := f.Action != clue.Explain
-	proposeSweep(s, &sweepProposal{hint: hint, cures: cures, explains: !cures || f.Action == clue.FindIndex})
+	if f.Action == clue.JustExplain {
+		proposeSweep(s, &sweepProposal{hint: hint, explains: true})
+		return
+	}
+	proposeSweep(s, &sweepProposal{hint: hint, cures: true, explains: f.Action == clue.FindIndex})
 }
 
 // leadToIndex shows the plan of a run's statement, above the figures of that run.

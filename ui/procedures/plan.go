@@ -52,7 +52,7 @@ func (p *stepProposal) Title(e *console.Env) string {
 // About says whether the confirmation covers later steps.
 func (p *stepProposal) About(*console.Env) []string {
 	if m := p.owner.shown(); m != nil && len(m.Covers) > 0 {
-		return []string{"The steps that follow then start without another question."}
+		return []string{"The next steps start without a question, unless one needs an SST."}
 	}
 	return nil
 }

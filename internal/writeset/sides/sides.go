@@ -261,7 +261,7 @@ func (s *Side) Missing() string {
 	case s.ForkUnknown():
 		return "the start of the split is unknown, so some may be missing, or older than it"
 	}
-	return "the write-sets at seqno " + s.Gaps.String() + " could not be read"
+	return "the write-sets " + s.Gaps.String() + " could not be read"
 }
 
 // Line sums the side up. That nothing was found is no proof that there is nothing.

@@ -216,8 +216,8 @@ const (
 	NamelessMeans = "All members started without a position and regrouped by their last view, with nothing to " +
 		"compare. Each kept its own rows and says Synced. Such a cluster works, but no node can join it " +
 		"by IST, and rows that differ stay different."
-	PartedMeans = "They were Primary at the same time, so their data may differ. Galera cannot see that: " +
-		"going by seqno, it lets the nodes back into one cluster, or rejects the one that happens to be " +
+	PartedMeans = "They were Primary at the same time, so their data may differ. Galera does not compare rows. " +
+		"Going by seqno, it lets the nodes back into one cluster, or rejects the one that happens to be " +
 		"ahead. Being Primary now, or having more nodes, does not make a side's data the right one."
 	SplitMeans = "Each side takes writes that the others never see. Galera never merges them, not even once the " +
 		"network is back. If the sides share a history, a node of the wrong side that is merely " +
