@@ -101,13 +101,15 @@ func TestISTNeedsADonorThatHoldsWhatIsMissing(t *testing.T) {
 }
 
 func TestAForecastSaysWhyAndHowLong(t *testing.T) {
+	const byIST = "IST from b: it lacks 10,000 write-sets, and an IST stays possible for at least 2 hours " +
+		"at the current write rate"
 	a, b := serving("a", 1, 100_000), indexed(serving("b", 50_001, 100_000), 1)
 	for name, c := range map[string]struct {
 		Joiner Joiner
 		nodes  []*model.Node
 		want   string
 	}{
-		"IST":                   {joinerAt(90_000), []*model.Node{a, b}, "IST from b: it lacks 10,000 write-sets, and an IST stays possible for at least 2 hours at the current write rate"},
+		"IST":                   {joinerAt(90_000), []*model.Node{a, b}, byIST},
 		"the window has passed": {joinerAt(100), []*model.Node{b}, "SST from b: the group's gcache has moved past it by 50,291 write-sets"},
 		"another history":       {Joiner{UUID: foreignHistory, Seqno: model.N(5)}, []*model.Node{a, b}, "SST from a: its data belongs to another history"},
 		"no history":            {Joiner{UUID: strings.Repeat("0", 8) + "-0000-0000-0000-000000000000", Seqno: model.N(-1)}, []*model.Node{a, b}, "SST from a: its data belongs to no history"},

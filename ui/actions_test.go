@@ -236,7 +236,8 @@ func TestSilenceUnderAnOpenPlanRefusesIt(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		s.Press("a", "Enter", "db2")
 		time.Sleep(6 * time.Second)
-		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("Enter").Row(-1).Has("Nothing was run. No data")
+		s.settle().Press("Down").Has("REFUSED: no data from the cluster").
+			Press("Enter").Row(-1).Has("Nothing was run. No data")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}

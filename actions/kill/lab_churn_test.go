@@ -2,7 +2,6 @@ package kill
 
 import (
 	"context"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -82,23 +81,20 @@ func open(ctx context.Context, address string) (driver.Conn, error) {
 	return connector.Connect(ctx)
 }
 
-// query runs a statement that returns one number.
-func query(ctx context.Context, conn driver.Conn, query string) (int64, error) {
+// query runs a statement that returns one value, and reads it to its end.
+func query(ctx context.Context, conn driver.Conn, query string) error {
 	rows, err := conn.(driver.QueryerContext).QueryContext(ctx, query, nil)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer func() { _ = rows.Close() }()
-	row := make([]driver.Value, 1)
-	if err := rows.Next(row); err != nil {
-		return 0, err
+	for row := make([]driver.Value, 1); err == nil; {
+		err = rows.Next(row)
 	}
-	var n sql.NullInt64
-	err = n.Scan(row[0])
-	if next := rows.Next(row); err == nil && !errors.Is(next, io.EOF) {
-		err = next
+	if errors.Is(err, io.EOF) {
+		return nil
 	}
-	return n.Int64, err
+	return err
 }
 
 // runSleeper runs long statements in a loop and counts how they end. An interrupted SLEEP may return 1 instead of an
@@ -116,7 +112,7 @@ func (ch *churn) runSleeper(address, mark string, v *victim) {
 		if v != nil {
 			v.round.Store(round)
 		}
-		_, err := query(ch.ctx, conn, fmt.Sprintf("SELECT SLEEP(3600) /* %s round %d */", mark, round))
+		err := query(ch.ctx, conn, fmt.Sprintf("SELECT SLEEP(3600) /* %s round %d */", mark, round))
 		if ch.ctx.Err() != nil {
 			break
 		}
@@ -151,7 +147,7 @@ func (ch *churn) runShortConnections(n *cluster.Node) {
 			ch.hit(err)
 			return
 		}
-		_, err = query(ch.ctx, conn, "SELECT SLEEP(0.5)")
+		err = query(ch.ctx, conn, "SELECT SLEEP(0.5)")
 		_ = conn.Close()
 		if err != nil {
 			ch.hit(err)
@@ -211,7 +207,7 @@ func nobodyElse(t *testing.T, c *cluster.Cluster) {
 }
 
 // killAll kills the victims in one concurrent run per node, and returns how many kills are reported as done. A busy
-// server's list has no query IDs, so the kill of a very young statement can be refused. Its victim must then stay alive.
+// server's list has no query IDs, so the kill of a very young statement can be refused. Its victim must then live on.
 func killAll(t *testing.T, console *actiontest.Console, kind Kind, chosen map[threads.ThreadKey]*victim) (done int64) {
 	byNode := make(map[string][]threads.ThreadKey)
 	for key := range chosen {

@@ -161,7 +161,7 @@ func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actio
 	return actions.Verifying, t.pending(p, trx, now)
 }
 
-// transactionsCachedFor is how long InnoDB's cached list may still show a transaction that has ended with its statement.
+// transactionsCachedFor is how long InnoDB's list may still show a transaction that has ended.
 const transactionsCachedFor = 500 * time.Millisecond
 
 // afterStatement is progress for a thread whose statement has ended.

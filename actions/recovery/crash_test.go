@@ -90,7 +90,12 @@ func TestAFullCrash(t *testing.T) {
 		{"one has no database", func(t fixture) {
 			t.Readings["db2:3306"].State.Grastate.Value, t.Readings["db2:3306"].State.Empty = nil, true
 		}, "full-crash act mark-bootstrap db3", []string{"no database in its data directory"}},
-		{"one was receiving an SST", func(t fixture) { t.Readings["db2:3306"].State.Leftovers.Value = []string{"sst_in_progress"} }, "full-crash act mark-bootstrap db3", []string{"never finished"}},
+		{
+			"one was receiving an SST",
+			func(t fixture) { t.Readings["db2:3306"].State.Leftovers.Value = []string{"sst_in_progress"} },
+			"full-crash act mark-bootstrap db3",
+			[]string{"never finished"},
+		},
 		{"one was voted out", func(t fixture) { t.status(2, "wsrep_local_state", "5", "wsrep_cluster_status", "Disconnected") }, "full-crash act mark-bootstrap db3", []string{"voted out"}},
 		{"nobody has a position", func(t fixture) {
 			for i := range 3 {

@@ -42,13 +42,14 @@ func (g *guided) on(host, line string) string {
 }
 
 // state shows what Pacemaker and its agents are doing on each host.
-func (g *guided) state() (all string) {
+func (g *guided) state() string {
 	const show = "timeout 20 crm_mon -1rfA; ps -eo etime,stat,args --forest; tail -n 40 /var/log/pacemaker/pacemaker.log"
-	for _, h := range g.Hosts {
+	all := make([]string, len(g.Hosts))
+	for i, h := range g.Hosts {
 		out, _ := h.Run(g.Context(), "sh", "-c", show)
-		all += "on " + h.Name + ":\n" + out + "\n"
+		all[i] = "on " + h.Name + ":\n" + out
 	}
-	return all
+	return strings.Join(all, "\n")
 }
 
 // until repeats a command on a host until it succeeds.
