@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,15 +71,43 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 	}
 }
 
+func TestAFullPoolNamesOnlyWhatHasManyOfItsConnections(t *testing.T) {
+	finding := func(q clue.Queue, nodes change) *model.Finding {
+		proxy := proxySQL("db2 active 25, db1 standby", "")
+		q.Pool, q.Limit, q.Waiting, q.Wait = "10", 25, 9, time.Second
+		proxy.Found.Queues = []clue.Queue{q}
+		return findingOf(diagnosedBehind(proxy, nodes, always), "pool-full")
+	}
+	victim := clue.Occupant{Form: "commit", Count: 1}
+	if f := finding(clue.Queue{Running: victim}, nil); strings.Contains(f.Title, victim.Form) {
+		t.Errorf("one connection is blamed: %s", f.Title)
+	}
+	if f := finding(clue.Queue{InTransaction: 24}, nil); f.Action != "" || !strings.Contains(f.Title, "24") {
+		t.Errorf("want the open transactions counted, and none ended, got %q and %q", f.Title, f.Action)
+	}
+	inBursts := func(second int, a, b, c *model.Node) {
+		hostWith(64, 0.4)(second, a, b, c)
+		if second%4 != 3 {
+			runningFor(3*time.Second, 25, "Sending data")(second, a, b, c)
+		}
+	}
+	if f := finding(clue.Queue{Running: victim}, inBursts); f.Action != clue.RefuseStatement {
+		t.Errorf("want a rule also between two bursts, got %q and %q", f.Title, f.Action)
+	}
+}
+
 func TestAnyConsoleLearnsOfAQueryRuleFromProxySQL(t *testing.T) {
 	late := clue.QueryRule{By: "ann@ops1", Until: modeltest.HealthyStart.Add(-time.Hour)}
-	late.User, late.Digest = "app", "0x45077009444BA976"
+	late.User, late.Digest, late.Text = "app", "0x45077009444BA976", "CALL pay(?)"
 	other := late
 	other.By, other.Until, other.Delays = "bob@ops2", modeltest.HealthyStart.Add(time.Hour), true
 	proxy := proxySQL("db1 active 5, db2 standby", "")
 	proxy.Found.Rules = []clue.QueryRule{other, late}
 	f := findingOf(diagnosedBehind(proxy, nil, always), "query-rule")
 	if f == nil || f.Level != model.LevelWarning || f.Action != clue.RemoveQueryRule || !f.Blame.QueryRule.Same(late) {
-		t.Errorf("want a warning that offers to remove the rule whose time is over: %+v", f)
+		t.Fatalf("want a warning that offers to remove the rule whose time is over: %+v", f)
+	}
+	if !strings.Contains(f.Title, "pay") {
+		t.Errorf("the statement is not named: %s", f.Title)
 	}
 }

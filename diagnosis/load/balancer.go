@@ -91,21 +91,35 @@ func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Bac
 	return f
 }
 
+const openTransactionsAdvice = "Find these transactions in Queries. Their clients have to commit or roll back, " +
+	"also after an error such as that of a query rule."
+
 // blameOccupants names what has the connections, and offers what frees them.
 func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue, used int64) {
 	title, advice := f.Title, step.Of(f)
 	occupants := ""
+	many := func(connections int) bool { return 4*int64(connections) >= q.Limit }
 	switch idle, running := q.Idle, q.Running; {
-	case idle.Count > running.Count && 4*int64(idle.Count) >= q.Limit:
+	case q.InTransaction > max(idle.Count, running.Count) && many(q.InTransaction):
+		f.Title += fmt.Sprintf(", %d by idle sessions with an open transaction", q.InTransaction)
+		step.Set(f, append(step.Harmless(openTransactionsAdvice), advice...))
+		return
+	case idle.Count > running.Count && many(idle.Count):
 		f.Title += fmt.Sprintf(", %d by idle sessions of %s", idle.Count, mark.Host(idle.Host))
 		whose := fmt.Sprintf("%d of %s", idle.Count, mark.User(idle.User))
 		f.Evidence = append(f.Evidence, rule.Fact("", "idle connections", whose))
 		offerToClose(f, n, idle.User)
 		f.Blame.Host = idle.Host
-	case running.Count > 0:
+	case many(running.Count):
 		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", phrase.Int(int64(running.Count))))
 		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
 		occupants = fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
+	case running.Count > 0: // at this moment, it may be any statement
+		blameStatement(v, n, f, rule.Pool{Connections: used})
+		if f.Blame.Form != "" {
+			f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", "most, on average"))
+			occupants = "; most run " + mark.Statement(model.Printable(f.Blame.Form, titleStatement))
+		}
 	default:
 		blameAccount(v, n, f)
 		if f.Blame.Form != "" {

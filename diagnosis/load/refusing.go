@@ -169,7 +169,11 @@ func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Poo
 	wasSlow := func() bool {
 		return v.Past.Spells.Lately(rule.Spell{What: "slow " + form, About: n.ID}, copies[0].Time >= slow)
 	}
+	usual, isKnown := v.Past.Node(n.ID).Work.Heaviest()
+	comesInBursts := isKnown && many(int(usual.Threads)) && relief.IsCostly(n, usual.Longest, working)
 	switch {
+	case !many(len(copies)) && comesInBursts:
+		relief.Offer(f, n, usual.Form)
 	case !many(len(copies)) && waiting > working:
 	case !many(len(copies)):
 		relief.Decline(f, peakAdvice)

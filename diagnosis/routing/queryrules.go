@@ -18,7 +18,10 @@ func findQueryRules(f *front) []model.Finding {
 	x := model.Finding{
 		Action: clue.RemoveQueryRule,
 		Why:    "ProxySQL refuses or delays one statement of the application, for as long as the rule is there.",
-		Do:     []string{"Fix the statement first, as with an index, or the overload comes back. Then remove the rule."},
+		Do: []string{
+			"Fix the statement first, as with an index, or the overload comes back. Then remove the rule.",
+			"A read-only console cannot remove it. galeratop help balancers has the statements for the admin port.",
+		},
 	}
 	first := &x.Blame.QueryRule
 	var places []string
@@ -41,9 +44,14 @@ func findQueryRules(f *front) []model.Finding {
 	where := phrase.Some(slices.Compact(places))
 	x.Evidence = append(x.Evidence, rule.Reported(f.Nodes[0], "is in the cluster behind", where))
 	x.Title = "A query rule of galeratop holds back a statement in " + where
-	if f.At.After(first.Until) {
+	const removedWithin = 10 * time.Second
+	if f.At.Sub(first.Until) > removedWithin {
 		x.Title += ", although its time is over"
 		x.Why += " The console that added it has not removed it."
+	}
+	if first.Text != "" {
+		const titleStatement = 200
+		x.Title += ": " + mark.Statement(model.Printable(first.Text, titleStatement))
 	}
 	return []model.Finding{x}
 }

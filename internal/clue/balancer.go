@@ -28,6 +28,8 @@ type Queue struct {
 	Frontend bool
 	// Idle is the client host with the most unused connections, and Running the commonest statement. Only ProxySQL tells.
 	Idle, Running Occupant
+	// InTransaction counts the idle sessions that have one. They are not part of Idle.
+	InTransaction int
 }
 
 // Occupant is some connections of a pool that have something in common.
@@ -46,6 +48,7 @@ type QueryRule struct {
 	// Digest and Delays are read from ProxySQL. Digest is the first, if there are several.
 	Digest string
 	Delays bool
+	Text   string // of that digest; empty if ProxySQL has forgotten it
 }
 
 // Same reports whether two are the rules of one run.

@@ -38,10 +38,6 @@ func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Orde
 	step.Name = phrase.Some(names)
 	p.Steps = []actions.Step{step}
 	v.addRuleEffects(s, p, order, effect)
-	if !session.ReadOnly {
-		const ends = "The rule lasts %.0f minutes, or until you press Ctrl-E or quit. It pauses if commits fall."
-		p.Effects = append(p.Effects, fmt.Sprintf(ends, order.Lasts.Minutes()))
-	}
 	p.Undo = "The rule is removed when this step ends. If it is left, any console or check reports it."
 	var obstacles []string
 	relieves := false
@@ -55,12 +51,17 @@ func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Orde
 	if order.Rule == Delay && v.prepared {
 		p.Reject(actions.NewRefusal(codePrepared, "its clients prepare it, and ProxySQL delays no prepared statement"))
 	}
-	if !relieves {
-		p.Reject(actions.NewRefusal(codeNoRule, strings.Join(obstacles, ". ")))
-	} else {
+	if relieves && !session.ReadOnly {
+		const ends = "The rule lasts %.0f minutes, or until you press Ctrl-E or quit. It pauses if commits fall."
+		p.Effects = append(p.Effects, fmt.Sprintf(ends, order.Lasts.Minutes()))
+	}
+	if relieves || session.ReadOnly { // otherwise they are the refusal
 		for _, text := range obstacles {
 			risk.Add(p, prose.Sentence(text))
 		}
+	}
+	if !relieves {
+		p.Reject(actions.NewRefusal(codeNoRule, strings.Join(obstacles, ". ")))
 	}
 	p.Split(&p.Refused)
 	return p
@@ -73,7 +74,7 @@ func (v *Survey) addRuleEffects(s *model.Snapshot, p *actions.Plan, order Order,
 		risk.Add(p, effect+" Its transaction keeps its connection and its locks meanwhile.")
 	case v.interruptsWrites:
 		risk.Add(p, "The statement is part of transactions that have written. They stay open, and a client that "+
-			"does not roll back can commit that half.", effect)
+			"does not roll back can commit that half, or keep its connection of the pool.", effect)
 	default:
 		risk.Add(p, effect+" Its transaction stays open until it rolls back.")
 	}

@@ -95,6 +95,18 @@ func (s *proxySetup) addOwnRule(r ask.Row) {
 	}
 }
 
+// readRuleTexts adds the statement of each rule. That is not essential, so only a broken connection is an error.
+func (p *proxySQL) readRuleTexts(ctx context.Context, rules []clue.QueryRule) error {
+	for i := range rules {
+		rule := &rules[i]
+		sql := "SELECT DISTINCT digest_text FROM stats_mysql_query_digest WHERE digest = " + quote.SQLite(rule.Digest)
+		if err := p.each(ctx, sql, 1, func(r ask.Row) { rule.Text = r.Text(0, ask.QueryLimit) }); ask.Broken(err) {
+			return err
+		}
+	}
+	return nil
+}
+
 // Statements returns what adds the rule. Each row gets an ID below all others, since ProxySQL tries the rules in that
 // order. A delay does not end the matching, so the statement is routed as before.
 //

@@ -166,6 +166,8 @@ func queueOf(group int64, sessions []Session) clue.Queue {
 		case s.hostgroup != group:
 		case s.SeenAs == "":
 			q.Waiting, q.Wait = q.Waiting+1, max(q.Wait, s.time)
+		case s.idle && s.time >= time.Second && s.inTransaction:
+			q.InTransaction++
 		case s.idle && s.time >= time.Second:
 			idle[clue.Occupant{User: s.User, Host: s.Host}]++
 		case s.Statement != "":

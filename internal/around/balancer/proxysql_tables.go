@@ -82,6 +82,9 @@ func (p *proxySQL) refreshSetup(ctx context.Context, now time.Time) error {
 		if err := p.readSetup(ctx, setup); err != nil {
 			return err
 		}
+		if err := p.readRuleTexts(ctx, setup.rules); err != nil {
+			return err
+		}
 		p.setup = setup
 	} else if p.setup.readOnly == "" { // a refusal must end with its reason; the opposite shows when a change is tried
 		return nil

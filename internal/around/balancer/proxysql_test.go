@@ -430,6 +430,7 @@ func TestAFullPoolOfProxySQLNamesWhatOccupiesIt(t *testing.T) {
 	session := func(command, port, info string) standin.Row {
 		row := standin.Row{
 			"user": "shop", "cli_host": "web7", "hostgroup": "10", "command": command, "time_ms": "7000", "info": info,
+			"status_flags": "4", // a variable keeps its connection
 		}
 		if port != "" {
 			maps.Copy(row, standin.Row{"l_srv_host": "192.0.2.1", "l_srv_port": port, "srv_host": "db1", "srv_port": "3306"})

@@ -112,8 +112,9 @@ func refusesAndRemoves(t *testing.T, n *cluster.Node) {
 		t.Errorf("the plan says that a refusal leaves the transaction open: %v, and %d rows", refused, half)
 	}
 	colleague := clientOf(t, s.Settings())
-	if found := mustRead(t, colleague).Found.Rules; len(found) != 1 || !found[0].Same(rule.QueryRule) {
-		t.Errorf("a colleague finds %v, want %v", found, rule.QueryRule)
+	found := mustRead(t, colleague).Found.Rules
+	if len(found) != 1 || !found[0].Same(rule.QueryRule) || found[0].Text == "" {
+		t.Errorf("a colleague finds %v, want %v with its statement", found, rule.QueryRule)
 	}
 	if saved := s.Rows("disk.mysql_query_rules"); len(saved) != 3 {
 		t.Errorf("the disk has %d rules, want the site's 3", len(saved))
