@@ -27,7 +27,7 @@ type person struct {
 
 var (
 	planTitle    = regexp.MustCompile(`── Confirm.*\n.*?│ (\S.*?\S) +│`)
-	nextStep     = regexp.MustCompile(`(?m)^ (\w) +NEXT: (\w+)`)
+	nextStep     = regexp.MustCompile(`│ (\w) +NEXT: (\w+)`)
 	offersAction = regexp.MustCompile(`(WARNING|CRITICAL).*a actions`)
 )
 

@@ -143,7 +143,15 @@ func startProxySQL(tb testing.TB, nodes []string, pool int) *proxysql.ProxySQL {
 		user := standin.Row{"username": name, "password": name, "default_hostgroup": "10"}
 		tables["mysql_users"] = append(tables["mysql_users"], user)
 	}
-	return proxysql.Start(tb, proxysql.Config{Tables: tables})
+	p := proxysql.Start(tb, proxysql.Config{Tables: tables})
+	// Until its first check of the nodes, ProxySQL sends writers to all of them.
+	const writers = "runtime_mysql_servers WHERE hostgroup_id = 10 AND status = 'ONLINE'"
+	for end := time.Now().Add(time.Minute); len(p.Rows(writers)) != 1; time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(end) {
+			tb.Fatal("ProxySQL has not chosen one writer")
+		}
+	}
+	return p
 }
 
 // replicate links the cluster with another server. The result checks that a new row still arrives.
