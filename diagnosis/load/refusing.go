@@ -169,14 +169,17 @@ func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Poo
 	wasSlow := func() bool {
 		return v.Past.Spells.Lately(rule.Spell{What: "slow " + form, About: n.ID}, copies[0].Time >= slow)
 	}
-	usual, isKnown := v.Past.Node(n.ID).Work.Heaviest()
-	comesInBursts := isKnown && many(int(usual.Threads)) && relief.IsCostly(n, usual.Longest, working)
+	if !many(len(copies)) {
+		switch usual, known := v.Past.Node(n.ID).Work.Heaviest(); {
+		case waiting > working:
+		case known && many(int(usual.Threads)) && relief.IsCostly(n, usual.Longest, working): // it comes in bursts
+			relief.Offer(f, n, usual.Form)
+		default:
+			relief.Decline(f, peakAdvice)
+		}
+		return
+	}
 	switch {
-	case !many(len(copies)) && comesInBursts:
-		relief.Offer(f, n, usual.Form)
-	case !many(len(copies)) && waiting > working:
-	case !many(len(copies)):
-		relief.Decline(f, peakAdvice)
 	case threads.Rests(copies[0].State) && wasSlow():
 		relief.Offer(f, n, form)
 	case !threads.Rests(copies[0].State) && relief.IsCostly(n, copies[0].Time, working):
