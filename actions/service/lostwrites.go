@@ -41,12 +41,13 @@ func (c *hostCase) hasOwnWrites() bool {
 // keeps a split brain going: those seqnos are reported as missing.
 func keepingPages(stop func(context.Context, *hostWork) error) func(context.Context, *hostWork) error {
 	return func(ctx context.Context, w *hostWork) error {
-		if !w.node.Up() || !w.hasOwnWrites() {
+		// The node need not answer: closing it to its clients has just cut our connection too.
+		if !w.hasOwnWrites() {
 			return stop(ctx, w)
 		}
 		brief, cancel := context.WithTimeout(ctx, pagesTime)
 		defer cancel()
-		paged, unsaved := sides.OnHost(w.hosts, w.node, nil).ReadPages(brief)
+		paged, unsaved := sides.OnHost(w.hosts, w.node, w.reading()).ReadPages(brief)
 		if err := ctx.Err(); err != nil {
 			return err
 		}

@@ -54,3 +54,21 @@ func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
 		})
 	}
 }
+
+func TestThePagesOfALosingNodeAreReadBeforeItsStopEvenIfItDoesNotAnswer(t *testing.T) {
+	m, listed := newMachines(), false
+	m.losers = []string{"db1"}
+	m.Silence(1)
+	m.hosts.Transport.Through = func(_ context.Context, _ string, argv []string, _, _ io.Writer) (int, error) {
+		listed = listed || strings.Contains(strings.Join(argv, " "), "ls -1t")
+		return 0, nil
+	}
+	subject := m.plan(actions.Session{}, Stop).Subject.(*hostSubject)
+	stop := keepingPages(func(context.Context, *hostWork) error {
+		if !listed {
+			t.Error("the server is stopped, and nobody has looked for its page files")
+		}
+		return nil
+	})
+	actiontest.Must(t, stop(t.Context(), &hostWork{hostCase: newHostCase(m.Snapshot, subject, nil)}))
+}
