@@ -291,7 +291,7 @@ func (o overload) begin(app *clients) {
 			app.arrive("web", count, 30*time.Millisecond, request...)
 			return
 		}
-		app.repeat("web", count, pause, request...)
+		app.repeat("web", count, min(pause, time.Second), request...) // a fast machine keeps up with longer pauses
 	}
 	switch o.incident {
 	case "lock":
