@@ -265,7 +265,8 @@ func TestARealHAProxyIsAskedOnlyForItsNewSessions(t *testing.T) {
 	check(idle, 0)
 
 	// The next session often has the ID of the last. Here it has its client's port too.
-	dialer := net.Dialer{}
+	// On 127.0.0.1, any other connection of the machine could share that port, and keep us from binding it.
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 77)}}
 	for range 20 {
 		conn, err := dialer.DialContext(t.Context(), "tcp", front)
 		if err != nil {
