@@ -48,7 +48,9 @@ type QueryRule struct {
 	// Digest and Delays are read from ProxySQL. Digest is the first, if there are several.
 	Digest string
 	Delays bool
-	Text   string // of that digest; empty if ProxySQL has forgotten it
+	// Diverts is true if it holds the statement back only outside transactions, until the client times out.
+	Diverts bool
+	Text    string // of that digest; empty if ProxySQL has forgotten it
 }
 
 // Same reports whether two are the rules of one run.

@@ -18,12 +18,16 @@ import (
 func (v *Survey) MayUseRule() bool { return len(v.Digests) > 0 }
 
 // PrefersRule reports whether a query rule is the first step. Inside a CALL it always is, since no kill is proposed
-// there. Elsewhere it is not for copies that run for long, which it does not end, nor for transactions that have
-// written, whose clients could commit that half.
+// there. Elsewhere it is not for copies that run for long, which it does not end, nor if it would hit transactions
+// that have written, whose clients could commit that half.
 func (v *Survey) PrefersRule() bool {
-	relieves := v.Recurs && !v.interruptsWrites
+	relieves := v.Recurs && (v.divertsFirst() || !v.interruptsWrites)
 	return v.MayUseRule() && (v.Call != culprit.NoSign || relieves)
 }
+
+// divertsFirst reports whether a refusal begins as a diversion, which lets transactions through. A storm starves
+// them, so no look at the servers can show that they do not send the statement too.
+func (v *Survey) divertsFirst() bool { return v.hasTransactions && (v.mostAutocommit || v.queued) }
 
 // askProxies finds the digests of the copies. An instance that stands by has none, and needs the rule all the same.
 func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copies []*thread) {
@@ -40,12 +44,17 @@ func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copie
 	if user == "" {
 		return
 	}
-	digests := make([][]balancer.Digest, len(proxies))
+	digests, transactions := make([][]balancer.Digest, len(proxies)), make([]bool, len(proxies))
 	eachProxy(ctx, proxies, func(ctx context.Context, i int) {
-		if len(sessions[i]) > 0 {
+		if len(sessions[i]) == 0 {
+			return
+		}
+		var err error
+		if transactions[i], err = proxies[i].HasTransactions(ctx, user); err == nil {
 			digests[i], _ = proxies[i].Digests(ctx, user) // without them, no rule is offered
 		}
 	})
+	v.hasTransactions = slices.Contains(transactions, true)
 	v.proxyUser, v.Digests, v.Obstacles = user, v.matching(slices.Concat(digests...), form), map[string]error{}
 	v.AwaitsDigest = len(v.Digests) == 0
 	for i, p := range proxies {
@@ -70,7 +79,7 @@ func eachProxy(ctx context.Context, proxies []balancer.Proxy, ask func(context.C
 
 // sentAs returns the account and the statement with which the clients of the copies come to ProxySQL, or nothing if
 // less than a quarter of the copies do. ProxySQL sees the CALL where the server shows the statement inside it. It also
-// notes whether any client has prepared the statement.
+// notes whether any client has prepared the statement, or waits with it.
 func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, form string) {
 	type sent struct{ user, form string }
 	ports := map[string]bool{}
@@ -79,17 +88,19 @@ func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, fo
 	}
 	var forms sqltext.Forms
 	var most sent
-	counts := map[sent]int{}
+	counts, queued := map[sent]int{}, map[sent]bool{}
 	for _, s := range sessions {
 		own := sent{s.User, forms.Of(s.Statement)}
 		start, _ := strings.CutSuffix(own.form, sqltext.CutMark)
 		callsIt := culprit.IsCall(s.Statement) && ports[culprit.Port(s.SeenAs)]
 		onTable := v.Table != "" && culprit.Table(own.form) == v.Table
-		if s.Statement == "" || (!callsIt && !onTable && !strings.HasPrefix(v.Form, start)) {
-			continue
-		}
-		if !callsIt {
+		sendsIt := s.Statement != "" && (onTable || strings.HasPrefix(v.Form, start))
+		if sendsIt && !callsIt {
 			own.form = v.Form
+		}
+		queued[own] = queued[own] || s.SeenAs == ""
+		if !sendsIt && !callsIt {
+			continue
 		}
 		v.prepared = v.prepared || s.Prepared
 		if counts[own]++; counts[own] > counts[most] {
@@ -99,6 +110,7 @@ func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, fo
 	if 4*counts[most] < len(copies) { // the lists are of different moments
 		return "", ""
 	}
+	v.queued = queued[most]
 	return most.user, most.form
 }
 

@@ -48,6 +48,7 @@ func (v *Survey) rule(order Order) *balancer.Rule {
 	if order.Rule == Delay {
 		rule.Delay = ruleDelay
 	}
+	rule.Diverts = order.Rule == Refuse && v.divertsFirst()
 	for _, d := range v.Digests {
 		rule.Digests = append(rule.Digests, d.ID)
 	}
@@ -61,6 +62,7 @@ type keeper struct {
 	states         []ruleState // of each
 	looked         time.Time
 	wanted, worked bool // the rule should be there now; an instance has had it
+	trial          trial
 }
 
 // ruleState is the rule in one ProxySQL.
@@ -150,9 +152,10 @@ func (k *keeper) report(j *job) (goesOn bool) {
 }
 
 // tend is called at each tick of a job, and reports whether that goes on.
-func (k *keeper) tend(ctx context.Context, j *job) (goesOn bool) {
+func (k *keeper) tend(ctx context.Context, s *model.Snapshot, j *job) (goesOn bool) {
 	if time.Since(k.looked) >= ruleInterval {
 		k.keep(ctx, !j.paused.Load())
+		k.tryRefusal(ctx, s, j)
 	}
 	return k.report(j)
 }
@@ -176,6 +179,9 @@ func (j *job) describeRule() (text string, err error) {
 		text += " The rule is in " + phrase.And(j.ruleIn) + "."
 	} else {
 		text += " No ProxySQL has the rule now."
+	}
+	if j.status.QueryRule.Diverts && len(j.ruleIn) > 0 {
+		text += " It lets the copies inside transactions through, and the others time out."
 	}
 	if j.status.InPart = j.ruleErr != nil && j.ruleHelps; j.status.InPart {
 		return prose.Join(text, "It failed in "+model.Printable(j.ruleErr.Error(), 300)), nil

@@ -69,19 +69,27 @@ func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Orde
 
 // addRuleEffects says what a query rule does. effect is what happens to each copy.
 func (v *Survey) addRuleEffects(s *model.Snapshot, p *actions.Plan, order Order, effect string) {
+	diverts := v.rule(order).Diverts
 	switch {
+	case diverts:
+		risk.Add(p, "Outside a transaction, each client that sends the statement waits, by default for 10 s, and "+
+			"gets error 9001 from ProxySQL. Copies inside a transaction run.")
+		if v.mayRefuseLater() {
+			risk.Add(p, "If no transaction sends it for some seconds, galeratop then refuses all copies at once, with "+
+				"error 1148. That leaves a transaction open.")
+		}
 	case order.Rule == Delay:
 		risk.Add(p, effect+" Its transaction keeps its connection and its locks meanwhile.")
 	case v.interruptsWrites:
 		risk.Add(p, "The statement is part of transactions that have written. They stay open, and a client that "+
 			"does not roll back can commit that half, or keep its connection of the pool.", effect)
 	default:
-		risk.Add(p, effect+" Its transaction stays open until it rolls back.")
+		risk.Add(p, effect+" Its transaction stays open, and a client that does not roll back can commit half of it.")
 	}
 	if slices.ContainsFunc(v.Digests, func(d balancer.Digest) bool { return d.Cut }) {
 		risk.Add(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
 	}
-	if v.prepared {
+	if v.prepared && !diverts {
 		risk.Add(p, "The rule may not help. A client that has already prepared the statement is not held back.")
 	}
 	saved := "Nothing is saved to disk."

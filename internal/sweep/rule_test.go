@@ -81,6 +81,57 @@ func TestARuleIsTheFirstStepUnlessItLeavesHalfATransaction(t *testing.T) {
 	}
 }
 
+func TestARefusalBeginsAsADiversionIfTransactionsMaySendTheStatement(t *testing.T) {
+	plain := runs("id = 1")
+	autocommit := with(plain, func(t *thread) { t.inTransaction = model.Off })
+	begun := with(plain, func(t *thread) { t.inTransaction = model.On })
+	checkout := with(begun, func(t *thread) { t.written = model.N(1) })
+	for name, c := range map[string]struct {
+		copies                      []thread
+		transactions, queued        bool
+		diverts, refuses, preferred bool
+	}{
+		"no transactions":            {copies: []thread{autocommit}, refuses: true, preferred: true},
+		"starved transactions":       {[]thread{autocommit}, true, false, true, true, true},
+		"one is seen":                {[]thread{autocommit, autocommit, checkout}, true, false, true, false, true},
+		"the first of a transaction": {[]thread{begun}, true, true, true, true, true},
+		"after BEGIN":                {[]thread{begun}, true, false, false, true, true},
+		"after a write":              {copies: []thread{checkout}, transactions: true},
+	} {
+		v := surveyed(Selector{Form: plain.form}, c.copies...)
+		v.Digests, v.hasTransactions = []balancer.Digest{{ID: "0x1"}}, c.transactions
+		sessions := []balancer.Session{{User: "web", SeenAs: "lb:1", Statement: plain.LongQuery}}
+		if c.queued {
+			sessions = append(sessions, balancer.Session{User: "web", Statement: plain.LongQuery})
+		}
+		v.sentAs(sessions, []*thread{&plain})
+		diverts := v.rule(Order{Rule: Refuse}).Diverts
+		if diverts != c.diverts || v.mayRefuseLater() != c.refuses || v.PrefersRule() != c.preferred {
+			t.Errorf("%s: diverts: %v, may refuse: %v, is first: %v", name, diverts, v.mayRefuseLater(), v.PrefersRule())
+		}
+	}
+}
+
+func TestADiversionBecomesARefusalOnlyIfNoCopyGetsThrough(t *testing.T) {
+	// Each character is a second: a copy runs, one has ended since the last look, or neither.
+	for seconds, want := range map[string]int{"rre....": 6, ".....": 4, "..r......": -1, "r...e.....": -1, "rrrrrrr": -1} {
+		var tried trial
+		var ended int64
+		passed := -1
+		for i, what := range seconds {
+			if what == 'e' {
+				ended++
+			}
+			if !tried.over && tried.passes(time.Unix(int64(i), 0), what == 'r', ended) {
+				passed = i
+			}
+		}
+		if passed != want {
+			t.Errorf("%q: passed at second %d, want %d", seconds, passed, want)
+		}
+	}
+}
+
 func TestARuleThatWeMayNotAddIsPrintedWithItsUndoing(t *testing.T) {
 	s, denied := &model.Snapshot{Cluster: "shop", Nodes: []*model.Node{server}}, &balancer.Error{Kind: model.FailAccess}
 	for name, c := range map[string]struct {

@@ -72,7 +72,7 @@ func Execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		defer rules.keep(ctx, false) // also after a panic
 	}
 	j.sweepAll(ctx, r.Runner, func() bool {
-		if isStopping(r) || (rules != nil && !rules.tend(ctx, j)) {
+		if isStopping(r) || (rules != nil && !rules.tend(ctx, r.Runner.Latest(), j)) {
 			return false
 		}
 		now := actions.Outcome{Stage: actions.Running, Text: j.update(r.Runner.Latest()).text}

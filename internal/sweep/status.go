@@ -194,10 +194,12 @@ func (j *job) brake(s *model.Snapshot) {
 
 // Count says how many statements or connections the run has hit.
 func (s *Status) Count() string {
-	switch s.Rule {
-	case Refuse:
+	switch {
+	case s.QueryRule.Diverts:
+		return phrase.Int(s.Matched) + " matched"
+	case s.Rule == Refuse:
 		return phrase.Int(s.Matched) + " refused"
-	case Delay:
+	case s.Rule == Delay:
 		return phrase.Int(s.Matched) + " delayed"
 	}
 	return phrase.Int(int64(s.Killed)) + " killed"
@@ -206,6 +208,8 @@ func (s *Status) Count() string {
 // countSentence is Count for a result.
 func (s *Status) countSentence(idle bool) string {
 	switch {
+	case s.QueryRule.Diverts:
+		return phrase.Number(int(s.Matched), "statement has", "statements have") + " matched."
 	case s.Rule == Refuse:
 		return phrase.Number(int(s.Matched), "statement was", "statements were") + " refused."
 	case s.Rule == Delay:

@@ -70,10 +70,14 @@ type Survey struct {
 
 	// interruptsWrites is true if a copy was seen inside a transaction that had written before.
 	interruptsWrites bool
-	proxyUser        string   // with which its clients log in to ProxySQL
-	sessions         []uint64 // of the victims at a ProxySQL
-	prepared         bool     // some of them send it as a prepared statement
-	looked           time.Time
+	// queued is true if copies wait for a connection of ProxySQL, which those inside a transaction have already.
+	queued bool
+	// hasTransactions is true if the account sends transactions through ProxySQL, with or without the statement.
+	hasTransactions bool
+	proxyUser       string   // with which its clients log in to ProxySQL
+	sessions        []uint64 // of the victims at a ProxySQL
+	prepared        bool     // some of them send it as a prepared statement
+	looked          time.Time
 
 	observer
 }

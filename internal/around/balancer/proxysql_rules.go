@@ -26,9 +26,11 @@ type Proxy interface {
 	EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error)
 	// Digests lists the statements of an account that have ended at least once, the most recent first.
 	Digests(ctx context.Context, user string) ([]Digest, error)
+	// HasTransactions reports whether an account has sent transactions that a diversion would let through.
+	HasTransactions(ctx context.Context, user string) (bool, error)
 	// CheckRules returns why no rule may be added now.
 	CheckRules(ctx context.Context) error
-	// AddRule does nothing if the rule is there already.
+	// AddRule does nothing if the rule is there already, except that a refusal replaces the diversion of its run.
 	AddRule(ctx context.Context, rule *Rule) error
 	// RemoveRule leaves other people's pending edits pending.
 	RemoveRule(ctx context.Context, rule clue.QueryRule) error
@@ -52,18 +54,21 @@ type Digest struct {
 	// Cut is true if it stands for all statements that begin with Text.
 	Cut      bool
 	Quickest time.Duration
+	Ended    int64 // copies, without those that were diverted
 }
 
-// Rule refuses or delays some digests of one account.
+// Rule refuses, diverts or delays some digests of one account.
 type Rule struct {
 	clue.QueryRule
 	Digests []string
-	Delay   time.Duration // 0: it refuses them
+	Delay   time.Duration // 0: it refuses or diverts them
 }
 
 const (
 	commentStart = "galeratop rule by "
 	loadRules    = "LOAD MYSQL QUERY RULES TO RUNTIME"
+	// emptyHostgroup has no servers, so a statement that is sent there times out.
+	emptyHostgroup = 999001148
 )
 
 var (
@@ -87,6 +92,7 @@ func (s *proxySetup) addOwnRule(r ask.Row) {
 	}
 	rule := clue.QueryRule{By: parts[1], Until: until, User: r.Word(1, maxName)}
 	rule.Digest, rule.Delays = r.Word(2, maxName), r.Num(3).V > 0
+	rule.Diverts = r.Num(4).V == emptyHostgroup
 	switch at := slices.IndexFunc(s.rules, rule.Same); {
 	case at < 0:
 		s.rules = append(s.rules, rule)
@@ -113,6 +119,9 @@ func (p *proxySQL) readRuleTexts(ctx context.Context, rules []clue.QueryRule) er
 // A refusal takes two steps. An error_msg that meets the execution of a prepared statement makes ProxySQL free its
 // packet twice, and crash (seen on 2.7.1). ProxySQL rewrites only what comes as text, so the digest gets a mark, and
 // the mark gets the error. What was prepared before has no mark, and runs.
+//
+// No rule can ask whether its client has a transaction. But a transaction stays in its hostgroup, so a diversion to an
+// empty one holds back only the copies outside transactions.
 func (r *Rule) Statements() (all []string) {
 	const (
 		sql = "INSERT INTO mysql_query_rules (rule_id, active, username, comment, %s) " +
@@ -123,13 +132,16 @@ func (r *Rule) Statements() (all []string) {
 	insert := func(columns, values string) {
 		all = append(all, fmt.Sprintf(sql, columns, quote.SQLite(r.User), commentOf(r.QueryRule), values))
 	}
-	if r.Delay == 0 { // each later row gets a lower ID, so this one runs after those that mark
+	if r.Delay == 0 && !r.Diverts { // each later row gets a lower ID, so this one runs after those that mark
 		insert("match_pattern, error_msg, apply", quote.SQLite("^"+mark)+", "+quote.SQLite(message)+", 1")
 	}
 	for _, digest := range r.Digests {
-		if r.Delay > 0 {
+		switch {
+		case r.Diverts:
+			insert("digest, destination_hostgroup, apply", fmt.Sprintf("%s, %d, 1", quote.SQLite(digest), emptyHostgroup))
+		case r.Delay > 0:
 			insert("digest, delay", fmt.Sprintf("%s, %d", quote.SQLite(digest), r.Delay.Milliseconds()))
-		} else {
+		default:
 			insert("digest, match_pattern, replace_pattern", quote.SQLite(digest)+", '^', "+quote.SQLite(mark))
 		}
 	}
@@ -147,18 +159,28 @@ func deleteRule(rule clue.QueryRule) string {
 
 // Digests implements Proxy.
 func (p *proxySQL) Digests(ctx context.Context, user string) (all []Digest, err error) {
-	sql := "SELECT digest, digest_text, MIN(min_time) FROM stats_mysql_query_digest WHERE username = " +
-		quote.SQLite(user) + " GROUP BY digest ORDER BY MAX(last_seen) DESC LIMIT 5000"
+	sql := fmt.Sprintf("SELECT digest, digest_text, MIN(min_time), SUM(count_star * (hostgroup <> %d)) "+
+		"FROM stats_mysql_query_digest WHERE username = %s GROUP BY digest ORDER BY MAX(last_seen) DESC LIMIT 5000",
+		emptyHostgroup, quote.SQLite(user))
 	err = p.withSetup(ctx, func() error {
 		all = nil
-		return p.each(ctx, sql, 3, func(r ask.Row) {
+		return p.each(ctx, sql, 4, func(r ask.Row) {
 			if digestID.MatchString(r.Raw(0)) {
 				cut := len(r.Raw(1)) >= p.setup.digestLength
-				all = append(all, Digest{r.Text(0, 20), r.Text(1, 0), cut, r.Duration(2, time.Microsecond)})
+				all = append(all, Digest{r.Text(0, 20), r.Text(1, 0), cut, r.Duration(2, time.Microsecond), r.Num(3).V})
 			}
 		})
 	})
 	return all, err
+}
+
+// HasTransactions implements Proxy.
+func (p *proxySQL) HasTransactions(ctx context.Context, user string) (has bool, err error) {
+	sql := "SELECT 1 FROM runtime_mysql_users JOIN stats_mysql_query_digest USING (username) " +
+		"WHERE transaction_persistent = 1 AND username = " + quote.SQLite(user) + " AND (digest_text LIKE 'BEGIN%' " +
+		"OR digest_text LIKE 'START TRANSACTION%' OR digest_text LIKE 'COMMIT%') LIMIT 1"
+	err = p.withSession(ctx, func() error { return p.each(ctx, sql, 1, func(ask.Row) { has = true }) })
+	return has, err
 }
 
 // ErrPendingEdits means that loading the query rules would also apply what somebody else has changed.
@@ -241,13 +263,18 @@ func (p *proxySQL) editRules(ctx context.Context, work func(context.Context) err
 // AddRule implements Proxy.
 func (p *proxySQL) AddRule(ctx context.Context, rule *Rule) error {
 	return p.editRules(ctx, func(ctx context.Context) error {
-		if slices.ContainsFunc(p.setup.rules, rule.Same) { // a peer of its ProxySQL Cluster has passed it on
+		statements := rule.Statements()
+		switch at := slices.IndexFunc(p.setup.rules, rule.Same); {
+		case at < 0:
+		case p.setup.rules[at].Diverts && !rule.Diverts:
+			statements = slices.Insert(statements, 0, deleteRule(rule.QueryRule))
+		default: // a peer of its ProxySQL Cluster has passed it on
 			return nil
 		}
 		if err := p.checkRules(ctx); err != nil {
 			return err
 		}
-		err := p.execAll(ctx, rule.Statements()...)
+		err := p.execAll(ctx, statements...)
 		if err != nil { // or the next person who loads the rules would apply a part of it
 			_ = p.session.Exec(ctx, deleteRule(rule.QueryRule))
 		}

@@ -107,7 +107,7 @@ func (p *proxySQL) readSetup(ctx context.Context, s *proxySetup) error {
 			"hostgroup_id, hostname, port, weight, comment, max_connections",
 			"runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addServer,
 		},
-		{"comment, username, digest, delay", ownRules, s.addOwnRule},
+		{"comment, username, digest, delay, destination_hostgroup", ownRules, s.addOwnRule},
 		{"variable_name, variable_value", "runtime_global_variables WHERE variable_name LIKE 'mysql-%'", s.addVariable},
 		{
 			"hostgroup_id, hostname, port", "mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'",

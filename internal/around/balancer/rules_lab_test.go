@@ -73,6 +73,7 @@ func TestQueryRulesOnARealProxySQL(t *testing.T) {
 	for name, run := range map[string]func(*testing.T, *cluster.Node){
 		"a refusal comes first, and is removed":    refusesAndRemoves,
 		"a delay keeps the routing":                delays,
+		"a diversion lets transactions through":    diverts,
 		"pending edits stay pending":               leavesEdits,
 		"without digests it would match all":       needsDigests,
 		"the peers of a cluster take it over":      reachesPeers,
@@ -135,6 +136,47 @@ func delays(t *testing.T, n *cluster.Node) {
 	routed := s.Rows("stats_mysql_query_digest WHERE digest = '" + rule.Digests[0] + "' AND hostgroup <> 20")
 	if time.Since(began) < rule.Delay || len(routed) > 0 {
 		t.Errorf("want it delayed, and in its own hostgroup: %v, %v", time.Since(began), routed)
+	}
+}
+
+func diverts(t *testing.T, n *cluster.Node) {
+	const errTimeout, asText = 9001, "SELECT v FROM t WHERE v = 2"
+	s := startRuleSite(t, n)
+	s.Admin(t, "SET mysql-connect_timeout_server_max = 500", "LOAD MYSQL VARIABLES TO RUNTIME")
+	rule := s.ruleFor(search, 0)
+	rule.Diverts = true
+	if has, err := s.client.HasTransactions(t.Context(), "shop"); has || err != nil {
+		t.Errorf("want no transactions yet, got %v, %v", has, err)
+	}
+	prepared, err := s.app.PrepareContext(t.Context(), search)
+	cluster.Must(t, err)
+	defer func() { _ = prepared.Close() }()
+	cluster.Must(t, s.client.AddRule(t.Context(), rule))
+	ended := func() int64 {
+		digests, err := s.client.Digests(t.Context(), "shop")
+		cluster.Must(t, err)
+		return digests[slices.IndexFunc(digests, func(d balancer.Digest) bool { return d.Text == search })].Ended
+	}
+	before := ended()
+	_, ofPrepared := prepared.ExecContext(t.Context(), 2)
+	for _, err := range []error{ofPrepared, s.send(asText), s.send(search, 2)} {
+		if !ask.IsServerError(err, errTimeout) || ended() != before {
+			t.Errorf("want a timeout that is not counted as a copy, got %v, and %d more", err, ended()-before)
+		}
+	}
+	open, err := s.app.BeginTx(t.Context(), nil)
+	cluster.Must(t, err)
+	_, errText := open.ExecContext(t.Context(), asText)
+	_, errPrepared := open.ExecContext(t.Context(), search, 2)
+	cluster.Must(t, errors.Join(errText, errPrepared, open.Commit()))
+	if has, err := s.client.HasTransactions(t.Context(), "shop"); !has || ended() == before {
+		t.Errorf("want the transaction and its copies counted, got %v, %v", has, err)
+	}
+	rule.Diverts = false
+	cluster.Must(t, s.client.AddRule(t.Context(), rule))
+	found := mustRead(t, s.client).Found.Rules
+	if err := s.send(asText); !ask.IsServerError(err, errRefused) || len(found) != 1 || found[0].Diverts {
+		t.Errorf("want a refusal in place of the diversion, got %v and %v", err, found)
 	}
 }
 

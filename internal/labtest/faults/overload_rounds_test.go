@@ -92,6 +92,10 @@ func TestAnOverloadBehindProxySQLIsCuredThere(t *testing.T) {
 			playOverload(t, overload{incident: incident, oneAccount: true, pooled: incident != "leak", pool: 40})
 		})
 	}
+	t.Run("a storm that starves a checkout with the same statement", func(t *testing.T) {
+		daemon.Program(t, proxysql.Variable)
+		playOverload(t, overload{incident: "storm", oneAccount: true, pooled: true, shared: true, retries: true, pool: 40})
+	})
 }
 
 // shop is a cluster with its application.
