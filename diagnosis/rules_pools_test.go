@@ -39,6 +39,7 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 	waits := func(pool string, wait time.Duration) clue.Queue {
 		return clue.Queue{Pool: pool, Waiting: 9, Wait: wait}
 	}
+	crowd := clue.Queue{Pool: "10", Waiting: 30, Wait: 300 * time.Millisecond}
 	scans := together(runningFor(3*time.Second, 25, "Sending data"), hostWith(64, 0.4))
 	for name, c := range map[string]struct {
 		balancer model.Balancer
@@ -53,6 +54,7 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 		"HAProxy's queue":   {queued(lb, waits("galera", time.Second)), nil, always, model.LevelWarning, ""},
 		"HAProxy's limit":   {queued(lb, clue.Queue{Pool: "front", Frontend: true}), nil, always, model.LevelWarning, ""},
 		"busy for a moment": {queued(proxy, leak), nil, func(second int) bool { return second == 6 }, model.LevelOK, ""},
+		"a long queue":      {queued(proxy, crowd), nil, always, model.LevelWarning, ""},
 		"short waits":       {queued(proxy, waits("10", time.Millisecond)), nil, always, model.LevelOK, ""},
 		"another cluster's": {queued(proxy, waits("50", time.Minute)), nil, always, model.LevelOK, ""},
 	} {

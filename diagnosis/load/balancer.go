@@ -30,7 +30,6 @@ var fullPoolRule = rule.Rule{
 
 // findFullPools finds the clients that wait in a balancer, where no server sees them.
 func findFullPools(v *rule.View) (out []model.Finding) {
-	const longWait = 500 * time.Millisecond
 	if v.LinkedCluster != "" {
 		return nil
 	}
@@ -38,14 +37,21 @@ func findFullPools(v *rule.View) (out []model.Finding) {
 		b := &v.Balancers[i]
 		for _, q := range b.Found.Queues {
 			busiest := busiestBackend(b, &q)
-			hurts := q.Wait >= longWait || q.Refused || q.Frontend
-			if b.Up() && hurts && busiest != nil {
+			if b.Up() && hurts(&q) && busiest != nil {
 				out = append(out, fullPool(v, b, &q, busiest))
 			}
 		}
 	}
 	slices.SortStableFunc(out, func(a, b model.Finding) int { return b.Blame.Clients - a.Blame.Clients })
 	return out[:min(len(out), 1)] // the balancers of a pair have the same trouble
+}
+
+// hurts reports whether the clients of a queue notice it. Those of a long one move up in waves, and a reading may
+// always fall just after one.
+func hurts(q *clue.Queue) bool {
+	const longWait, waitInLongQueue = 500 * time.Millisecond, 100 * time.Millisecond
+	isLong := 2*int64(q.Waiting) >= q.Limit && q.Wait >= waitInLongQueue
+	return isLong || q.Wait >= longWait || q.Refused || q.Frontend
 }
 
 // busiestBackend returns the node that has most of a queue's connections, or nil if they lead to another cluster.
