@@ -34,6 +34,7 @@ type Assistant struct {
 
 	mutex      sync.Mutex
 	readings   map[string]*actions.Reading
+	positioned map[string]*actions.Reading  // the last that a host has answered, if it has a recovered position
 	entries    []entry                      // replaced or appended to, never changed
 	listening  []string                     // see Evidence
 	hindrance  string                       // likewise
@@ -42,6 +43,7 @@ type Assistant struct {
 	garbds     map[string][]host.Arbitrator // likewise
 	garbdsRead time.Time
 	failed     failedStep
+	lostTurns  int // confirmations in a row that have waited for their turn in vain
 	own        ownWrites
 	left       left.List
 }
@@ -215,40 +217,6 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		time.AfterFunc(stopTimeout, run.Cancel)
 	}
 	return run, nil
-}
-
-// awaitTurn returns a confirmed move as it is now, or the move that has replaced it. A link that comes and goes must
-// not cost a confirmation, so it waits a while for the confirmed move to be the next one again.
-func (a *Assistant) awaitTurn(ctx context.Context, confirmed *steps.Move) *steps.Move {
-	const limit, interval = 20 * time.Second, 200 * time.Millisecond
-	for end := time.Now().Add(limit); ; time.Sleep(interval) {
-		m := a.Next()
-		if m.Instead != nil && m.Instead.ID() == confirmed.ID() {
-			return m.Instead
-		}
-		if m.ID() == confirmed.ID() || ctx.Err() != nil || time.Now().After(end) {
-			return m
-		}
-		if m.Situation == readingID { // each change of a link has the error logs read again
-			continue
-		}
-		if !a.linkMayFlap() {
-			return m
-		}
-		if m.Kind == steps.Ask && m.Question.Need == steps.NeedRead {
-			a.Read(ctx, m.Question, nil)
-		} else {
-			a.Refresh(ctx)
-		}
-	}
-}
-
-// linkMayFlap reports whether no node is Primary, and a member that was declared dead may have shown up for a moment.
-func (a *Assistant) linkMayFlap() bool {
-	a.mutex.Lock()
-	defer a.mutex.Unlock()
-	w := newWorld(a.evidence())
-	return len(w.primaries) == 0 && slices.ContainsFunc(w.members, (*node).isAbandoned)
 }
 
 // recentReading is the age up to which a reading serves a start that follows straight on an earlier step.

@@ -158,16 +158,27 @@ func (a *Assistant) store(readings []*actions.Reading) {
 	if a.readings == nil {
 		a.readings = map[string]*actions.Reading{}
 	}
+	if a.positioned == nil {
+		a.positioned = map[string]*actions.Reading{}
+	}
 	for _, r := range readings {
 		_, known := choicesOf(a.entries).seenStopped[r.Node]
 		if stopped := r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running; stopped && !known {
 			a.entries = append(a.entries, entry{r.At, seenStopped{r.Node}})
 		}
-		if old := a.readings[r.Node]; old == nil || !r.At.Before(old.At) {
-			a.readings[r.Node] = r.CarryOver(old)
-		} else {
-			// Positions are recovered side by side, and each run reads other hosts too.
-			a.readings[r.Node] = old.CarryOver(r)
+		switch old, kept := a.readings[r.Node], a.positioned[r.Node]; {
+		case old != nil && r.At.Before(old.At): // positions are recovered side by side, and each run reads other hosts too
+			r = old.CarryOver(r)
+		case kept != nil && old.Err != nil: // a link that was lost for a while has changed no data
+			r = r.CarryOver(kept)
+		default:
+			r = r.CarryOver(old)
+		}
+		a.readings[r.Node] = r
+		if r.Recovered != nil {
+			a.positioned[r.Node] = r
+		} else if r.Err == nil {
+			delete(a.positioned, r.Node)
 		}
 	}
 }

@@ -17,7 +17,7 @@ var arbitratorDead = nodes.DeadWords("the arbitrator")
 // declareTogether lets one answer declare all members dead that are silent together, as those of a lost site are. That
 // answer comes first in the question's Answers, and is followed by the phrases that it stands for.
 func (w *world) declareTogether(m *steps.Move, phrases []string) *steps.Move {
-	if m.Kind != steps.Ask || !m.Question.Dead || !slices.Contains(phrases, m.Question.Words) {
+	if !asksForDead(m) || !slices.Contains(phrases, m.Question.Words) {
 		return m
 	}
 	if m.Question.Words == arbitratorDead {
@@ -48,6 +48,8 @@ func (w *world) declareTogether(m *steps.Move, phrases []string) *steps.Move {
 	}
 	return m
 }
+
+func asksForDead(m *steps.Move) bool { return m.Kind == steps.Ask && m.Question.Dead }
 
 const (
 	majorityRisk = "The silent members may have the majority, and serve clients now. When they return, Galera can " +

@@ -1,9 +1,12 @@
 package recovery
 
 import (
+	"os"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -70,6 +73,28 @@ func TestADeclaredServerThatStartsAndOnlyWaitsIsStoppedAgain(t *testing.T) {
 		m := w.next()
 		if stops := m.Kind == steps.Act && m.Agreed; stops != want {
 			t.Errorf("after %q: got %s, want a stop without a question: %v", line, signature(m), want)
+		}
+	}
+}
+
+func TestARecoveredPositionOutlastsALostLink(t *testing.T) {
+	for name, c := range map[string]struct {
+		logGains []string
+		kept     bool
+	}{"nothing has happened": {nil, true}, "its server has run": {[]string{"Starting MariaDB"}, false}} {
+		recovered := allCrashed().Readings["db3:3306"]
+		recovered.Recovered = &host.Position{Seqno: 7}
+		lost := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Second), Err: os.ErrDeadlineExceeded}
+		lost.State = host.UnknownState("db3", lost.Err)
+		back := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Minute), State: new(*recovered.State)}
+		back.State.Log.Value.Lines = slices.Concat(back.State.Log.Value.Lines, c.logGains)
+		var a Assistant
+		a.store([]*actions.Reading{recovered, lost})
+		if a.readings[lost.Node].Recovered != nil {
+			t.Errorf("%s: the position counts while its host cannot be read", name)
+		}
+		if a.store([]*actions.Reading{back}); (a.readings[back.Node].Recovered != nil) != c.kept {
+			t.Errorf("%s: want the position kept: %v", name, c.kept)
 		}
 	}
 }

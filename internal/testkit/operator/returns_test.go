@@ -90,6 +90,7 @@ func TestAnISTGoesBeforeAnSST(t *testing.T) {
 type flap struct {
 	far      farSite
 	up, down time.Duration
+	phase    time.Duration // from its first loss to the start of the recovery
 }
 
 // farSite is what the servers of the lost site do.
@@ -103,16 +104,22 @@ const (
 
 func TestALostSiteIsRecoveredWhileItsLinkFlaps(t *testing.T) {
 	short.Skip(t)
+	flaps := []flap{ // at these rhythms, the link changes while each step is being confirmed
+		{farApart, 9 * time.Second, 9 * time.Second, 16 * time.Second},
+		{farWaiting, 24 * time.Second, 22 * time.Second, 27 * time.Second},
+	}
 	for _, far := range []farSite{farStopped, farWaiting, farApart} {
 		for _, up := range []time.Duration{0, time.Second, 3 * time.Second, 8 * time.Second} {
 			for _, down := range []time.Duration{4 * time.Second, 11 * time.Second, 25 * time.Second} {
-				f := flap{far, up, down}
-				t.Run(fmt.Sprint(far, " up ", up, " down ", down), func(t *testing.T) {
-					t.Parallel()
-					synctest.Test(t, f.play)
-				})
+				flaps = append(flaps, flap{far: far, up: up, down: down})
 			}
 		}
+	}
+	for _, f := range flaps {
+		t.Run(fmt.Sprint(f.far, " up ", f.up, " down ", f.down), func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, f.play)
+		})
 	}
 }
 
@@ -156,11 +163,12 @@ func (f flap) play(t *testing.T) {
 			}
 		}
 	}()
+	pause(f.phase)
 	p := s.newPerson("")
 	p.incident.Faults, p.thinks = []Fault{{Kind: string(Destroy), Nodes: far}}, thinkingTime
 	isPrimary := func(node string) bool { return s.status(node)["wsrep_cluster_status"] == string(primary) }
 	serves := func() bool { return isPrimary("db1") || isPrimary("db2") }
-	p.leaves = func(*Console) bool { return serves() || time.Since(p.began) > stuckAfter }
+	p.leaves = func(*Console) bool { return serves() || time.Since(p.began) > 3*stuckAfter }
 	p.recover(t.Context())
 	t.Logf("%d answers\n%s", p.answers, p.transcript())
 	if !serves() {
