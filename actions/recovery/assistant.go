@@ -202,7 +202,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		a.readArbitrators(ctx, 0)
 	}
 	now := a.awaitTurn(ctx, m)
-	if now.ID() != m.ID() {
+	if now.ID() != m.ID() || ctx.Err() != nil {
 		return nil, now
 	}
 	if err := a.recordGivenUp(now); err != nil {

@@ -169,7 +169,7 @@ func (a *Assistant) store(readings []*actions.Reading) {
 		switch old, kept := a.readings[r.Node], a.positioned[r.Node]; {
 		case old != nil && r.At.Before(old.At): // positions are recovered side by side, and each run reads other hosts too
 			r = old.CarryOver(r)
-		case kept != nil && old.Err != nil: // a link that was lost for a while has changed no data
+		case kept != nil && isUnread(old): // a link that was lost for a while has changed no data
 			r = r.CarryOver(kept)
 		default:
 			r = r.CarryOver(old)
@@ -177,10 +177,19 @@ func (a *Assistant) store(readings []*actions.Reading) {
 		a.readings[r.Node] = r
 		if r.Recovered != nil {
 			a.positioned[r.Node] = r
-		} else if r.Err == nil {
+		} else if !isUnread(r) {
 			delete(a.positioned, r.Node)
 		}
 	}
+}
+
+// isUnread reports whether a reading has failed to show if a stopped server has run.
+func isUnread(r *actions.Reading) bool {
+	if r.Err != nil {
+		return true
+	}
+	filesKnown := r.State.Grastate.Known() && r.State.Log.Known()
+	return !filesKnown && !r.State.Server.Value.Running
 }
 
 // overtaken are the refusals which mean that the plan is out of date. They say nothing about the node's data.

@@ -14,7 +14,7 @@ func (a *Assistant) awaitTurn(ctx context.Context, confirmed *steps.Move) *steps
 	const interval = 200 * time.Millisecond
 	patience := a.patienceFor(confirmed)
 	other, changed := "", time.Now()
-	for end := changed.Add(3 * patience); ; time.Sleep(interval) {
+	for end := changed.Add(2 * patience); ; time.Sleep(interval) {
 		m := a.Next()
 		if m.Instead != nil && m.Instead.ID() == confirmed.ID() {
 			m = m.Instead
@@ -32,7 +32,7 @@ func (a *Assistant) awaitTurn(ctx context.Context, confirmed *steps.Move) *steps
 		}
 		switch {
 		case m.Situation == readingID: // each change of a link has the error logs read again
-		case !a.linkMayFlap(m):
+		case !a.linkMayFlap(m), confirmed.Agreed && m.Kind == steps.Act && bootstraps(*m.Order):
 			return m
 		case m.Kind == steps.Ask && m.Question.Need == steps.NeedRead:
 			a.Read(ctx, m.Question, nil)

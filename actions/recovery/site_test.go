@@ -79,13 +79,18 @@ func TestADeclaredServerThatStartsAndOnlyWaitsIsStoppedAgain(t *testing.T) {
 
 func TestARecoveredPositionOutlastsALostLink(t *testing.T) {
 	for name, c := range map[string]struct {
+		err      error // nil: each part of the reading fails on its own
 		logGains []string
 		kept     bool
-	}{"nothing has happened": {nil, true}, "its server has run": {[]string{"Starting MariaDB"}, false}} {
+	}{
+		"ssh fails":          {err: os.ErrDeadlineExceeded, kept: true},
+		"its commands fail":  {kept: true},
+		"its server has run": {logGains: []string{"Starting MariaDB"}},
+	} {
 		recovered := allCrashed().Readings["db3:3306"]
 		recovered.Recovered = &host.Position{Seqno: 7}
-		lost := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Second), Err: os.ErrDeadlineExceeded}
-		lost.State = host.UnknownState("db3", lost.Err)
+		lost := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Second), Err: c.err}
+		lost.State = host.UnknownState("db3", os.ErrDeadlineExceeded)
 		back := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Minute), State: new(*recovered.State)}
 		back.State.Log.Value.Lines = slices.Concat(back.State.Log.Value.Lines, c.logGains)
 		var a Assistant
