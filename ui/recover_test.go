@@ -70,11 +70,11 @@ func (g *fakeGuide) Answer(m *steps.Move, text string) error {
 
 func (g *fakeGuide) Invalidate(*steps.Move) { g.record("again") }
 
-func (g *fakeGuide) Start(_ context.Context, m *steps.Move) (steps.Run, *steps.Move) {
+func (g *fakeGuide) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps.Move) {
 	time.Sleep(g.slow)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if procedures.StepID(g.move) != procedures.StepID(m) {
+	if procedures.StepID(g.move) != procedures.StepID(m) || ctx.Err() != nil {
 		return nil, g.move
 	}
 	g.calls = append(g.calls, "start "+m.Title)
@@ -509,6 +509,14 @@ func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 		close(g.run.news)
 		s.settle().Press("R").Tick(1).Has("Done: The cluster is complete")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
+	})
+}
+
+func TestAConfirmedStepCanBeCancelledWhileItIsChecked(t *testing.T) {
+	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
+		g.slow = 5 * time.Second
+		s.Press("Enter", "shop-prod", "Enter").Has("c cancel").Press("c").Tick(6).Lacks("c cancel")
+		g.wants(t)
 	})
 }
 

@@ -340,7 +340,10 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 			return err
 		}
 	}
-	run, instead := w.Guide.Start(ctx, m)
+	run, instead := w.start(ctx, m)
+	if instead != nil && ctx.Err() != nil {
+		return ErrLeft
+	}
 	if instead != nil {
 		w.Print("Nothing was done: the next step has changed since this one was shown.")
 		return nil
@@ -362,6 +365,19 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 	w.Print(fmt.Sprintf("%s: %s", strings.ToUpper(result.Stage.String()), w.Mask(result.Text)))
 	w.Guide.Ended(m, result, run.Readings())
 	return w.awaitSnapshot(ctx)
+}
+
+// start is the guide's Start, which may wait for a link, with a sign of life.
+func (w *Walkthrough) start(ctx context.Context, m *steps.Move) (run steps.Run, instead *steps.Move) {
+	checking := make(chan actions.Progress)
+	var all safe.Group
+	all.Go(func() {
+		defer close(checking)
+		run, instead = w.Guide.Start(ctx, m)
+	})
+	w.printProgress(checking, "checks before the start; Ctrl-C cancels the step", nil)
+	all.Wait()
+	return run, instead
 }
 
 // Confirm prompts for word and reports whether it was typed.

@@ -33,7 +33,11 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 	switch {
 	case w.busy != "":
 		took := s.Now().Sub(w.began)
-		return interaction{prompt: s.Spinner(took) + " " + w.busy + ", for " + draw.Duration(took), passive: true}
+		t := interaction{prompt: s.Spinner(took) + " " + w.busy + ", for " + draw.Duration(took), passive: true}
+		if w.cancelStart != nil && !w.unattended() { // it may wait a minute for a link
+			t.hints, t.keys = hint("c", "cancel this step"), onKey("c", (*Walkthrough).withdraw)
+		}
+		return t
 	case w.unattended() && !w.instead:
 		return forUnattended(w)
 	case w.stepRunning():

@@ -1,6 +1,7 @@
 package procedures
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -37,8 +38,9 @@ type Walkthrough struct {
 	run           *console.Running // the running step, or nil
 	typed         console.Input
 	errText       string
-	keyNote       string // why the last key did nothing
-	held          bool   // Esc was pressed: nothing starts automatically until the next confirmation
+	keyNote       string             // why the last key did nothing
+	cancelStart   context.CancelFunc // nil unless a confirmed step is being checked again
+	held          bool               // Esc was pressed: nothing starts automatically until the next confirmation
 	done          []doneStep
 	marked        int  // index of the manual command to copy
 	markedLine    int  // its line in the body

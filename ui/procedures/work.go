@@ -2,6 +2,7 @@ package procedures
 
 import (
 	"cmp"
+	"context"
 	"strings"
 
 	"github.com/galeratop/galeratop/ui/console"
@@ -109,18 +110,31 @@ func (w *Walkthrough) startStep(s *console.Console, plan *actions.Plan) tea.Cmd 
 	m.Plan = plan
 	w.held = w.held && len(m.Covers) == 0
 	w.setBusy(s, "checking again before the start")
-	g, ctx := w.guide, s.Ctx
+	g := w.guide
+	ctx, cancel := context.WithCancel(s.Ctx)
+	w.cancelStart = cancel
 	return func() tea.Msg {
 		run, instead := g.Start(ctx, &m)
 		return Continuation(func(s *console.Console) tea.Cmd {
-			if w.busy = ""; run != nil {
+			if w.busy, w.cancelStart = "", nil; run != nil {
 				return w.started(s, &m, run)
 			}
 			w.SetMove(s, instead, false)
+			if ctx.Err() != nil {
+				w.Hold()
+				s.Notify("the step was cancelled, and nothing was run")
+				return nil
+			}
 			w.changed = m.Title + " (nothing was run)"
 			return nil
 		})
 	}
+}
+
+// withdraw takes back the confirmation of a step that has not begun.
+func (w *Walkthrough) withdraw(*console.Console) tea.Cmd {
+	w.cancelStart()
+	return nil
 }
 
 // started tracks a step that has begun to run.
