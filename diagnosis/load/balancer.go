@@ -51,7 +51,8 @@ func findFullPools(v *rule.View) (out []model.Finding) {
 func hurts(q *clue.Queue) bool {
 	const longWait, waitInLongQueue = 500 * time.Millisecond, 100 * time.Millisecond
 	isLong := 2*int64(q.Waiting) >= q.Limit && q.Wait >= waitInLongQueue
-	return isLong || q.Wait >= longWait || q.Refused || q.Frontend
+	turnsAway := q.Refused || q.Frontend
+	return isLong || turnsAway || q.Wait >= longWait
 }
 
 // busiestBackend returns the node that has most of a queue's connections, or nil if they lead to another cluster.

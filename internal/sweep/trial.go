@@ -40,7 +40,8 @@ func (t *trial) passes(now time.Time, busy bool, ended int64) bool {
 // tryRefusal replaces the diversion with a refusal once its trial is passed. An instance that does not take the
 // refusal keeps the diversion.
 func (k *keeper) tryRefusal(ctx context.Context, s *model.Snapshot, j *job) {
-	if !k.rule.Diverts || !k.wanted || k.trial.over || !j.mayRefuseLater() {
+	diverting := k.wanted && k.rule.Diverts
+	if !diverting || k.trial.over || !j.mayRefuseLater() {
 		return
 	}
 	j.mutex.Lock()
