@@ -46,13 +46,13 @@ func findFullPools(v *rule.View) (out []model.Finding) {
 	return out[:min(len(out), 1)] // the balancers of a pair have the same trouble
 }
 
-// hurts reports whether the clients of a queue notice it. Those of a long one move up in waves, and a reading may
-// always fall just after one.
+// hurts reports whether the clients of a queue notice it. A long queue counts with a shorter wait: the wait drops
+// whenever several statements end together, and a reading may fall just after that.
 func hurts(q *clue.Queue) bool {
 	const longWait, waitInLongQueue = 500 * time.Millisecond, 100 * time.Millisecond
 	isLong := 2*int64(q.Waiting) >= q.Limit && q.Wait >= waitInLongQueue
-	turnsAway := q.Refused || q.Frontend
-	return isLong || turnsAway || q.Wait >= longWait
+	shutsOut := q.Refused || q.Frontend
+	return isLong || shutsOut || q.Wait >= longWait
 }
 
 // busiestBackend returns the node that has most of a queue's connections, or nil if they lead to another cluster.

@@ -44,6 +44,10 @@ func findQueryRules(f *front) []model.Finding {
 	where := phrase.Some(slices.Compact(places))
 	x.Evidence = append(x.Evidence, rule.Reported(f.Nodes[0], "is in the cluster behind", where))
 	x.Title = "A query rule of galeratop holds back a statement in " + where
+	if first.Diverts {
+		x.Why = "For as long as the rule is there, each client that sends the statement outside a transaction waits " +
+			"in ProxySQL, and gets error 9001 for hostgroup 999001148."
+	}
 	const removedWithin = 10 * time.Second
 	if f.At.Sub(first.Until) > removedWithin {
 		x.Title += ", although its time is over"
@@ -58,8 +62,11 @@ func findQueryRules(f *front) []model.Finding {
 
 func describeRule(r clue.QueryRule) string {
 	verb := "refuses"
-	if r.Delays {
+	switch {
+	case r.Delays:
 		verb = "delays"
+	case r.Diverts:
+		verb = "diverts"
 	}
 	return verb + " digest " + r.Digest + " of " + mark.User(r.User)
 }

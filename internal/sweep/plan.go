@@ -80,7 +80,7 @@ func (v *Survey) title() string {
 }
 
 // MayBroaden reports whether Selector.Broad makes a difference.
-func (v *Survey) MayBroaden() bool { return v.Idle || v.mostAutocommit }
+func (v *Survey) MayBroaden() bool { return v.Idle || v.mostAutocommit || v.mayDivert() }
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {

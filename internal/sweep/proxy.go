@@ -17,17 +17,27 @@ import (
 // MayUseRule reports whether ProxySQL knows the statement, so that a query rule is a choice.
 func (v *Survey) MayUseRule() bool { return len(v.Digests) > 0 }
 
-// PrefersRule reports whether a query rule is the first step. Inside a CALL it always is, since no kill is proposed
-// there. Elsewhere it is not for copies that run for long, which it does not end, nor if it would hit transactions
-// that have written, whose clients could commit that half.
+// PrefersRule reports whether a query rule is the first step. It is for a statement that recurs, unless it would
+// refuse transactions that have written: their clients could commit that half. Inside a CALL, it always is.
 func (v *Survey) PrefersRule() bool {
-	relieves := v.Recurs && (v.divertsFirst() || !v.interruptsWrites)
+	splitsTransactions := v.interruptsWrites && !v.divertsFirst()
+	relieves := v.Recurs && !splitsTransactions
 	return v.MayUseRule() && (v.Call != culprit.NoSign || relieves)
 }
 
-// divertsFirst reports whether a refusal begins as a diversion, which lets transactions through. A storm starves
-// them, so no look at the servers can show that they do not send the statement too.
-func (v *Survey) divertsFirst() bool { return v.hasTransactions && (v.mostAutocommit || v.queued) }
+// OnlyIndexHelps reports whether a rule would split transactions, while most clients that are killed would keep their
+// connection of ProxySQL's pool.
+func (v *Survey) OnlyIndexHelps() bool {
+	killsFillPool := v.MayUseRule() && 2*v.closed < v.victims
+	return v.Recurs && killsFillPool && !v.PrefersRule()
+}
+
+// mayDivert reports whether a diversion could stop the storm, and spare the account's transactions. The storm starves
+// those, so no look at the servers can show that they do not send the statement too.
+func (v *Survey) mayDivert() bool { return v.hasTransactions && !v.mostInTransactions }
+
+// divertsFirst reports whether a refusal begins as a diversion.
+func (v *Survey) divertsFirst() bool { return v.mayDivert() && !v.Broad }
 
 // askProxies finds the digests of the copies. An instance that stands by has none, and needs the rule all the same.
 func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copies []*thread) {
@@ -49,10 +59,9 @@ func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copie
 		if len(sessions[i]) == 0 {
 			return
 		}
-		var err error
-		if transactions[i], err = proxies[i].HasTransactions(ctx, user); err == nil {
-			digests[i], _ = proxies[i].Digests(ctx, user) // without them, no rule is offered
-		}
+		has, err := proxies[i].HasTransactions(ctx, user)
+		transactions[i] = has || err != nil
+		digests[i], _ = proxies[i].Digests(ctx, user) // without them, no rule is offered
 	})
 	v.hasTransactions = slices.Contains(transactions, true)
 	v.proxyUser, v.Digests, v.Obstacles = user, v.matching(slices.Concat(digests...), form), map[string]error{}
@@ -79,7 +88,7 @@ func eachProxy(ctx context.Context, proxies []balancer.Proxy, ask func(context.C
 
 // sentAs returns the account and the statement with which the clients of the copies come to ProxySQL, or nothing if
 // less than a quarter of the copies do. ProxySQL sees the CALL where the server shows the statement inside it. It also
-// notes whether any client has prepared the statement, or waits with it.
+// notes whether any client has prepared the statement.
 func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, form string) {
 	type sent struct{ user, form string }
 	ports := map[string]bool{}
@@ -88,19 +97,17 @@ func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, fo
 	}
 	var forms sqltext.Forms
 	var most sent
-	counts, queued := map[sent]int{}, map[sent]bool{}
+	counts := map[sent]int{}
 	for _, s := range sessions {
 		own := sent{s.User, forms.Of(s.Statement)}
 		start, _ := strings.CutSuffix(own.form, sqltext.CutMark)
 		callsIt := culprit.IsCall(s.Statement) && ports[culprit.Port(s.SeenAs)]
 		onTable := v.Table != "" && culprit.Table(own.form) == v.Table
-		sendsIt := s.Statement != "" && (onTable || strings.HasPrefix(v.Form, start))
-		if sendsIt && !callsIt {
-			own.form = v.Form
-		}
-		queued[own] = queued[own] || s.SeenAs == ""
-		if !sendsIt && !callsIt {
+		if s.Statement == "" || (!callsIt && !onTable && !strings.HasPrefix(v.Form, start)) {
 			continue
+		}
+		if !callsIt {
+			own.form = v.Form
 		}
 		v.prepared = v.prepared || s.Prepared
 		if counts[own]++; counts[own] > counts[most] {
@@ -110,7 +117,6 @@ func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, fo
 	if 4*counts[most] < len(copies) { // the lists are of different moments
 		return "", ""
 	}
-	v.queued = queued[most]
 	return most.user, most.form
 }
 

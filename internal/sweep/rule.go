@@ -70,11 +70,13 @@ type ruleState struct {
 	has     bool
 	mayHave bool // also after an error, which leaves it open whether the rule is there
 	// lost is true once somebody has removed the rule, or ProxySQL has restarted. It is not added again.
-	lost  bool
-	hits  int64 // as ProxySQL counts them, anew at each load of its rules
-	count int64 // since the job began
-	err   error
-	sent  []string
+	lost bool
+	// refuses is true once a refusal has replaced the diversion.
+	refuses bool
+	hits    int64 // as ProxySQL counts them, anew at each load of its rules
+	count   int64 // since the job began
+	err     error
+	sent    []string
 }
 
 func newKeeper(r *actions.Runner, rule *balancer.Rule) *keeper {
@@ -94,7 +96,7 @@ func (k *keeper) keep(ctx context.Context, wanted bool) {
 		case !wanted, state.lost:
 		case !state.has:
 			state.err = p.AddRule(ctx, k.rule)
-			state.mayHave, state.has, state.hits = true, state.err == nil, 0
+			state.mayHave, state.has, state.refuses, state.hits = true, state.err == nil, false, 0
 			state.note(p, k.rule.Statements())
 		default:
 			state.countHits(p.Hits(ctx, k.rule.QueryRule))
@@ -146,6 +148,7 @@ func (k *keeper) report(j *job) (goesOn bool) {
 		}
 	}
 	j.status.QueryRule, j.ruleIn, j.ruleErr = k.rule.QueryRule, has, errors.Join(failures...)
+	j.status.LetsAllThrough = k.trial.result == onlyTransactions
 	k.worked = k.worked || len(has) > 0
 	j.ruleHelps = k.worked && k.wanted == (len(has) > 0)
 	return goesOn
@@ -180,7 +183,10 @@ func (j *job) describeRule() (text string, err error) {
 	} else {
 		text += " No ProxySQL has the rule now."
 	}
-	if j.status.QueryRule.Diverts && len(j.ruleIn) > 0 {
+	switch diverts := j.status.QueryRule.Diverts && len(j.ruleIn) > 0; {
+	case diverts && j.status.LetsAllThrough:
+		text += " It holds nothing back, since every copy comes inside a transaction."
+	case diverts:
 		text += " It lets the copies inside transactions through, and the others time out."
 	}
 	if j.status.InPart = j.ruleErr != nil && j.ruleHelps; j.status.InPart {

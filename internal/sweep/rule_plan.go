@@ -72,11 +72,11 @@ func (v *Survey) addRuleEffects(s *model.Snapshot, p *actions.Plan, order Order,
 	diverts := v.rule(order).Diverts
 	switch {
 	case diverts:
-		risk.Add(p, "Outside a transaction, each client that sends the statement waits, by default for 10 s, and "+
-			"gets error 9001 from ProxySQL. Copies inside a transaction run.")
+		risk.Add(p, "Each client that sends the statement waits, by default for 10 s, and gets error 9001. "+
+			"Transactions that have begun are spared; + refuses all at once.")
 		if v.mayRefuseLater() {
-			risk.Add(p, "If no transaction sends it for some seconds, galeratop then refuses all copies at once, with "+
-				"error 1148. That leaves a transaction open.")
+			risk.Add(p, "If none of those sends it for 4 s, all clients get error 1148 at once. A rarer transaction "+
+				"then stays open, and a client that does not roll back can commit half of it.")
 		}
 	case order.Rule == Delay:
 		risk.Add(p, effect+" Its transaction keeps its connection and its locks meanwhile.")

@@ -82,29 +82,28 @@ func TestARuleIsTheFirstStepUnlessItLeavesHalfATransaction(t *testing.T) {
 }
 
 func TestARefusalBeginsAsADiversionIfTransactionsMaySendTheStatement(t *testing.T) {
-	plain := runs("id = 1")
-	autocommit := with(plain, func(t *thread) { t.inTransaction = model.Off })
-	begun := with(plain, func(t *thread) { t.inTransaction = model.On })
+	autocommit := with(runs("id = 1"), func(t *thread) { t.inTransaction = model.Off })
+	begun := with(autocommit, func(t *thread) { t.inTransaction = model.On })
 	checkout := with(begun, func(t *thread) { t.written = model.N(1) })
+	call := with(begun, func(t *thread) { t.call = culprit.SignBody })
+	update := listed("app", "Query", "UPDATE t SET v = 1 WHERE id = 1")
+	update.inTransaction = model.On
 	for name, c := range map[string]struct {
 		copies                      []thread
-		transactions, queued        bool
+		transactions, broad         bool
 		diverts, refuses, preferred bool
 	}{
-		"no transactions":            {copies: []thread{autocommit}, refuses: true, preferred: true},
-		"starved transactions":       {[]thread{autocommit}, true, false, true, true, true},
-		"one is seen":                {[]thread{autocommit, autocommit, checkout}, true, false, true, false, true},
-		"the first of a transaction": {[]thread{begun}, true, true, true, true, true},
-		"after BEGIN":                {[]thread{begun}, true, false, false, true, true},
-		"after a write":              {copies: []thread{checkout}, transactions: true},
+		"no transactions":      {copies: []thread{autocommit}, refuses: true, preferred: true},
+		"starved transactions": {[]thread{autocommit}, true, false, true, true, true},
+		"a broad refusal":      {[]thread{autocommit}, true, true, false, true, true},
+		"one is seen":          {[]thread{autocommit, autocommit, checkout}, true, false, true, false, true},
+		"a write":              {[]thread{update}, true, false, true, true, true},
+		"a CALL":               {[]thread{call}, true, false, true, true, true},
+		"after BEGIN":          {[]thread{begun}, true, false, false, true, true},
+		"after a write":        {copies: []thread{checkout}, transactions: true},
 	} {
-		v := surveyed(Selector{Form: plain.form}, c.copies...)
+		v := surveyed(Selector{Form: c.copies[0].form, Broad: c.broad}, c.copies...)
 		v.Digests, v.hasTransactions = []balancer.Digest{{ID: "0x1"}}, c.transactions
-		sessions := []balancer.Session{{User: "web", SeenAs: "lb:1", Statement: plain.LongQuery}}
-		if c.queued {
-			sessions = append(sessions, balancer.Session{User: "web", Statement: plain.LongQuery})
-		}
-		v.sentAs(sessions, []*thread{&plain})
 		diverts := v.rule(Order{Rule: Refuse}).Diverts
 		if diverts != c.diverts || v.mayRefuseLater() != c.refuses || v.PrefersRule() != c.preferred {
 			t.Errorf("%s: diverts: %v, may refuse: %v, is first: %v", name, diverts, v.mayRefuseLater(), v.PrefersRule())
@@ -112,22 +111,52 @@ func TestARefusalBeginsAsADiversionIfTransactionsMaySendTheStatement(t *testing.
 	}
 }
 
-func TestADiversionBecomesARefusalOnlyIfNoCopyGetsThrough(t *testing.T) {
-	// Each character is a second: a copy runs, one has ended since the last look, or neither.
-	for seconds, want := range map[string]int{"rre....": 6, ".....": 4, "..r......": -1, "r...e.....": -1, "rrrrrrr": -1} {
+func TestADiversionShowsWhetherTransactionsSendTheStatement(t *testing.T) {
+	// Each character is a second: one copy runs (r) or many (R), one has ended, it is unclear, or nothing happens.
+	for _, c := range []struct {
+		seconds      string
+		divertedFrom int
+		want         trialResult
+	}{
+		{"rre....", 0, noTransactions},
+		{"rre...", 0, undecided},
+		{"..?..", 0, noTransactions},
+		{"....?", 0, undecided},
+		{"..r", 0, transactionsToo},
+		{"r...e", 0, transactionsToo},
+		{"rrrrrrr", 0, undecided},
+		{"rrrr", 99, undecided},
+		{"rrrrr", 99, onlyTransactions},
+		{"RRRRR", 99, undecided},
+		{"rrrrrrr", 6, undecided},
+		{".......", 99, undecided},
+	} {
 		var tried trial
 		var ended int64
-		passed := -1
-		for i, what := range seconds {
+		for i, what := range c.seconds {
 			if what == 'e' {
 				ended++
 			}
-			if !tried.over && tried.passes(time.Unix(int64(i), 0), what == 'r', ended) {
-				passed = i
-			}
+			tried.add(sighting{
+				at: time.Unix(int64(i), 0), diverts: i == c.divertedFrom, unclear: what == '?',
+				running: map[rune]int64{'r': 1, 'R': 25}[what], matched: 1, ended: ended,
+			})
 		}
-		if passed != want {
-			t.Errorf("%q: passed at second %d, want %d", seconds, passed, want)
+		if tried.result != c.want {
+			t.Errorf("%+v: got %d", c, tried.result)
+		}
+	}
+}
+
+func TestADiversionStaysUntilEveryProxySQLHasTakenTheRefusal(t *testing.T) {
+	lb1, lb2 := &fakeProxy{name: "lb1"}, &fakeProxy{name: "lb2"}
+	k := &keeper{rule: &balancer.Rule{}, proxies: []balancer.Proxy{lb1, lb2}, states: make([]ruleState, 2)}
+	k.rule.Diverts = true
+	k.keep(t.Context(), true)
+	for _, lb2.down = range []error{balancer.ErrPendingEdits, nil} {
+		k.refuse(t.Context())
+		if fails := lb2.down != nil; k.rule.Diverts != fails || k.states[1].refuses == fails || !k.states[0].refuses {
+			t.Errorf("with %v: diverts: %v, and the instances are %+v", lb2.down, k.rule.Diverts, k.states)
 		}
 	}
 }
@@ -219,6 +248,16 @@ func TestARuleIsKeptInEveryProxySQLThatCanHaveIt(t *testing.T) {
 		truthful := lb1.has == strings.Contains(in, "lb1") && lb2.has == strings.Contains(in, "lb2")
 		if goesOn != c.goesOn || in != c.in || !truthful || (j.ruleErr != nil) != c.fails {
 			t.Errorf("%s: it is in %q, goes on: %v, fails with %v; want %+v", c.when, in, goesOn, j.ruleErr, c)
+		}
+	}
+}
+
+func TestKillsAreNotPresetIfMostOfTheirClientsWouldKeepTheirConnection(t *testing.T) {
+	for closed, want := range map[int]bool{1: true, 20: false} {
+		v := &Survey{Recurs: true, Digests: []balancer.Digest{{ID: "0x1"}}, interruptsWrites: true}
+		v.victims, v.closed = 25, closed
+		if v.OnlyIndexHelps() != want {
+			t.Errorf("if %d of 25 kills close a connection: want the index first: %v", closed, want)
 		}
 	}
 }

@@ -33,6 +33,8 @@ type Status struct {
 	CameBack bool
 	// Lingers is true if most copies still run some seconds after a query rule, and a kill may be proposed for them.
 	Lingers bool
+	// LetsAllThrough is true if a diversion holds nothing back, since every copy comes inside a transaction.
+	LetsAllThrough bool
 	// MayRepeat is false if a node cannot take a stream of kills.
 	MayRepeat bool
 	// WhenPaused is the service that has made the kills pause. It is unknown while they go on.
@@ -148,7 +150,8 @@ func (j *job) lingers(s *model.Snapshot) bool {
 	if hasQueue(s) {
 		wait = inFullPool
 	}
-	return j.Call == culprit.NoSign && time.Since(j.began) > wait && float64(j.running()) > max(j.before.copies/2, 1)
+	holds := !j.paused.Load() && time.Since(j.began) > wait
+	return holds && j.Call == culprit.NoSign && float64(j.running()) > max(j.before.copies/2, 1)
 }
 
 // hasQueue reports whether clients wait in a balancer.

@@ -70,8 +70,9 @@ type Survey struct {
 
 	// interruptsWrites is true if a copy was seen inside a transaction that had written before.
 	interruptsWrites bool
-	// queued is true if copies wait for a connection of ProxySQL, which those inside a transaction have already.
-	queued bool
+	// mostInTransactions is true if most copies are SELECTs inside a transaction. A server does not show whether a
+	// write or a CALL is in one.
+	mostInTransactions bool
 	// hasTransactions is true if the account sends transactions through ProxySQL, with or without the statement.
 	hasTransactions bool
 	proxyUser       string   // with which its clients log in to ProxySQL
@@ -260,9 +261,6 @@ func (v *Survey) describe(copies []*thread) {
 	shapes, transactions, calls := map[string]int{}, map[model.Flag]int{}, 0
 	for _, t := range copies {
 		transactions[t.inTransaction]++
-		if t.reads() && t.written.V > 0 && !t.movedOn {
-			v.interruptsWrites = v.interruptsWrites || t.call == culprit.NoSign
-		}
 		if t.call != culprit.NoSign {
 			v.Call, calls = t.call, calls+1
 		}
@@ -270,6 +268,7 @@ func (v *Survey) describe(copies []*thread) {
 		v.routine = v.routine || v.inRoutine(t)
 		v.price.unknown = v.price.unknown || !t.written.Known
 	}
+	v.describeReads(copies)
 	if v.Filter == nil { // a filter is the person's own choice of threads
 		v.mostAutocommit = transactions[model.Off] > transactions[model.On]
 		if 2*calls < len(copies) {
@@ -289,6 +288,23 @@ func (v *Survey) describe(copies []*thread) {
 		}
 		v.Example.Query, v.Example.LongQuery = query, ""
 	}
+}
+
+// describeReads notes the transactions of the copies that are SELECTs outside a CALL.
+func (v *Survey) describeReads(copies []*thread) {
+	inTransactions := 0
+	for _, t := range copies {
+		if !t.reads() || t.call != culprit.NoSign {
+			continue
+		}
+		if t.written.V > 0 && !t.movedOn {
+			v.interruptsWrites = true
+		}
+		if t.inTransaction == model.On {
+			inTransactions++
+		}
+	}
+	v.mostInTransactions = 2*inTransactions > len(copies)
 }
 
 func commonestFirst(counts map[string]int) []string {

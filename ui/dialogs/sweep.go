@@ -71,7 +71,7 @@ func (p *sweepProposal) preset(s *console.Console) {
 		p.wanted = sweep.Order{}
 	case (p.cures || p.repeats) && v.PrefersRule():
 		p.wanted, p.explains = refuse, false
-	case p.cures && v.Call != culprit.NoSign:
+	case p.cures && (v.Call != culprit.NoSign || v.OnlyIndexHelps()):
 		p.explains = true
 	case p.cures && v.AwaitsDigest:
 		p.wanted = sweep.Order{}
@@ -97,7 +97,7 @@ type sweepProposal struct {
 	// cures is true for the step of a verdict, which presets repeated kills if the statement recurs.
 	cures   bool
 	repeats bool // the statement has come back after a single kill
-	// explains is true if the step is the statement's index: it may run inside a CALL, or is held back already.
+	// explains is true if the step is the statement's index: kills would do harm, or it is held back already.
 	explains bool
 	keptPlan bool
 
@@ -147,7 +147,9 @@ func (p *sweepProposal) Pending() string {
 
 func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	const again = 5 * time.Second
-	due := p.survey == nil || (p.refused && s.Now().Sub(p.looked) >= again)
+	// The statements of a rule must hold still: their undoing has to fit what a person has pasted.
+	printsRule := len(p.byHand) > 0 && !p.limits && p.order().Rule != sweep.NoRule
+	due := p.survey == nil || (p.refused && !printsRule && s.Now().Sub(p.looked) >= again)
 	if p.explains && p.survey != nil {
 		return p.explain(s)
 	}
@@ -179,8 +181,11 @@ func (p *sweepProposal) explain(s *console.Console) tea.Cmd {
 		return nil
 	}
 	s.Mode = m.under
-	if p.survey.Call != culprit.NoSign {
+	switch {
+	case p.survey.Call != culprit.NoSign:
 		s.Notify("No kill is proposed: the statement may run inside a stored procedure.")
+	case p.survey.OnlyIndexHelps():
+		s.Notify("Only an index helps: kills fill the pool, and a rule splits transactions.")
 	}
 	return explainExample(s, &p.survey.Example)
 }

@@ -82,7 +82,7 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	switch {
 	case keeps && status.Rule != sweep.NoRule:
 		next.add(false, "remove the rule", "c", cancel)
-		next.add(status.Lingers, "kill the copies that still run; asks first", "x", asksAgain(&status, sweepProposal{}))
+		next.addAfterRule(&status)
 	case keeps:
 		next.add(false, "end the kills", "c", cancel)
 	}
@@ -105,6 +105,17 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	}
 	next.addLimits(&status, now)
 	return next.all, next.proposes
+}
+
+// addAfterRule adds the steps for the copies that a query rule has not stopped.
+func (k *nextKeys) addAfterRule(status *sweep.Status) {
+	if status.LetsAllThrough {
+		broad := sweepProposal{hint: status.Selector, wanted: refuse}
+		broad.hint.Broad = true
+		open := without(func(s *console.Console) { proposeSweep(s, &broad) })
+		k.add(true, "refuse it inside transactions too; asks first", "+", open)
+	}
+	k.add(status.Lingers, "kill the copies that still run; asks first", "x", asksAgain(status, sweepProposal{}))
 }
 
 // addLimits adds the steps that are never proposed.

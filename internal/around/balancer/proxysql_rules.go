@@ -26,11 +26,11 @@ type Proxy interface {
 	EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error)
 	// Digests lists the statements of an account that have ended at least once, the most recent first.
 	Digests(ctx context.Context, user string) ([]Digest, error)
-	// HasTransactions reports whether an account has sent transactions that a diversion would let through.
+	// HasTransactions reports whether an account has sent transactions, and each stays in its hostgroup.
 	HasTransactions(ctx context.Context, user string) (bool, error)
 	// CheckRules returns why no rule may be added now.
 	CheckRules(ctx context.Context) error
-	// AddRule does nothing if the rule is there already, except that a refusal replaces the diversion of its run.
+	// AddRule does nothing if the rule is there already, but turns it from a diversion into a refusal.
 	AddRule(ctx context.Context, rule *Rule) error
 	// RemoveRule leaves other people's pending edits pending.
 	RemoveRule(ctx context.Context, rule clue.QueryRule) error
@@ -54,7 +54,7 @@ type Digest struct {
 	// Cut is true if it stands for all statements that begin with Text.
 	Cut      bool
 	Quickest time.Duration
-	Ended    int64 // copies, without those that were diverted
+	Ended    int64 // counts the copies that have ended, except the diverted ones
 }
 
 // Rule refuses, diverts or delays some digests of one account.
@@ -159,7 +159,8 @@ func deleteRule(rule clue.QueryRule) string {
 
 // Digests implements Proxy.
 func (p *proxySQL) Digests(ctx context.Context, user string) (all []Digest, err error) {
-	sql := fmt.Sprintf("SELECT digest, digest_text, MIN(min_time), SUM(count_star * (hostgroup <> %d)) "+
+	sql := fmt.Sprintf("SELECT digest, digest_text, MIN(min_time), "+
+		"SUM(CASE hostgroup WHEN %d THEN 0 ELSE count_star END) "+
 		"FROM stats_mysql_query_digest WHERE username = %s GROUP BY digest ORDER BY MAX(last_seen) DESC LIMIT 5000",
 		emptyHostgroup, quote.SQLite(user))
 	err = p.withSetup(ctx, func() error {
@@ -264,12 +265,11 @@ func (p *proxySQL) editRules(ctx context.Context, work func(context.Context) err
 func (p *proxySQL) AddRule(ctx context.Context, rule *Rule) error {
 	return p.editRules(ctx, func(ctx context.Context) error {
 		statements := rule.Statements()
-		switch at := slices.IndexFunc(p.setup.rules, rule.Same); {
-		case at < 0:
-		case p.setup.rules[at].Diverts && !rule.Diverts:
+		if at := slices.IndexFunc(p.setup.rules, rule.Same); at >= 0 {
+			if replaces := p.setup.rules[at].Diverts && !rule.Diverts; !replaces {
+				return nil // a peer of its ProxySQL Cluster has passed it on
+			}
 			statements = slices.Insert(statements, 0, deleteRule(rule.QueryRule))
-		default: // a peer of its ProxySQL Cluster has passed it on
-			return nil
 		}
 		if err := p.checkRules(ctx); err != nil {
 			return err

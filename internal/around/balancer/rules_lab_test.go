@@ -164,6 +164,16 @@ func diverts(t *testing.T, n *cluster.Node) {
 			t.Errorf("want a timeout that is not counted as a copy, got %v, and %d more", err, ended()-before)
 		}
 	}
+	timedOut, seen := make(chan error, 1), false
+	go func() { timedOut <- s.send(asText) }()
+	for len(timedOut) == 0 {
+		sessions, err := s.client.Sessions(t.Context())
+		cluster.Must(t, err)
+		seen = seen || slices.ContainsFunc(sessions, balancer.Session.IsDiverted)
+	}
+	if !seen {
+		t.Errorf("want a session that is diverted, until it gets %v", <-timedOut)
+	}
 	open, err := s.app.BeginTx(t.Context(), nil)
 	cluster.Must(t, err)
 	_, errText := open.ExecContext(t.Context(), asText)
