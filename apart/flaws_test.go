@@ -140,3 +140,31 @@ func TestABareTableNameIsRepairableOnlyAfterItsIndexFile(t *testing.T) {
 		}
 	}
 }
+
+func TestDamageThatAServerSurvivesIsRepairable(t *testing.T) {
+	for line, want := range map[string]bool{
+		`mariadbd: Got error '176 "Read page with wrong checksum"' for './mysql/columns_priv.MAI'`: true,
+		"Couldn't repair table: mysql.columns_priv":                                                true,
+		`mariadbd: Got error '24 "Too many open files"' for './shop/log.MAI'`:                      false,
+	} {
+		l := ParseLog(view(10, true, 0, "1")+"2026-03-01 13:00:00 0 [ERROR] "+line+"\n", time.UTC)
+		if (l.repairable != nil) != want || l.damage != nil {
+			t.Errorf("%s: %+v, %+v", line, l.repairable, l.damage)
+		}
+	}
+}
+
+func TestATableThatIsFoundDamagedAtTheStartCountsOnceTheServerRuns(t *testing.T) {
+	const line = "2026-03-01 12:00:52 0 [ERROR] mariadbd: " +
+		`Got error '176 "Read page with wrong checksum"' for './mysql/db.MAI'` + "\n"
+	member := view(10, true, 0, "1")
+	for log, want := range map[string]bool{
+		loadedAt(10) + line:                                 false,
+		loadedAt(10) + line + member + ready:                true,
+		loadedAt(10) + line + loadedAt(10) + member + ready: false,
+	} {
+		if l := ParseLog(log, time.UTC); (l.repairable != nil) != want {
+			t.Errorf("got %+v from:\n%s", l.repairable, log)
+		}
+	}
+}

@@ -64,6 +64,7 @@ const (
 	kindStopped      // it has shut down in order
 	kindUnreplicated // it accepts clients without Galera
 	kindDamaged      // it cannot read some of its data
+	kindSurvived     // it has started in spite of that
 )
 
 // entry is a logged event that concerns the node's data.
@@ -87,6 +88,7 @@ func (p Position) known() bool { return errorlog.Position(p).Known() }
 // parser picks from the events of a log those that concern the node's data.
 type parser struct {
 	badIndexes []string // the lines that have named an index file
+	badTable   string   // the last line since the start that has shown damage which can be repaired
 
 	at      time.Time
 	entries []entry
@@ -158,7 +160,7 @@ func (p *parser) event(e *errorlog.Event) {
 func (p *parser) stateOfData(e *errorlog.Event) {
 	switch e.Kind {
 	case errorlog.Started:
-		p.plain = true
+		p.plain, p.badTable = true, ""
 		p.add(entry{kind: kindLoaded, pos: Position{Seqno: -1}})
 	case errorlog.Loaded:
 		p.plain = false
@@ -170,6 +172,9 @@ func (p *parser) stateOfData(e *errorlog.Event) {
 	case errorlog.Ready:
 		if p.plain {
 			p.add(entry{kind: kindUnreplicated})
+		}
+		if p.badTable != "" { // it has not kept the server from starting, so it is the damage of a running node
+			p.add(entry{kind: kindSurvived, text: p.badTable})
 		}
 	}
 	p.damage(e)
@@ -185,6 +190,9 @@ func (p *parser) damage(e *errorlog.Event) {
 	proof := e.Text
 	if i := slices.IndexFunc(p.badIndexes, func(line string) bool { return repair.Echoes(proof, line) }); i >= 0 {
 		proof = p.badIndexes[i]
+	}
+	if repair.For(proof) != "" {
+		p.badTable = proof
 	}
 	p.add(entry{kind: kindDamaged, text: proof})
 }

@@ -38,8 +38,9 @@ func (l *Log) trackData(e *entry) {
 		l.loaded = e.pos
 	case kindUnreplicated:
 		l.Unreplicated = true
-	case kindDamaged:
-		if l.member || !l.hasStartup { // what keeps a server from starting is the cause of a failed start
+	case kindDamaged, kindSurvived:
+		runs := l.member || !l.hasStartup || e.kind == kindSurvived
+		if runs { // what keeps a server from starting is the cause of a failed start
 			l.noteDamage(&model.Flaw{Kind: model.FlawDamaged, At: e.at, Proof: e.text})
 		}
 	}

@@ -46,8 +46,9 @@ func askRepair(n *node, fix *repair.Steps) *steps.Move {
 		Will: []string{
 			"Have " + n.Name + " write the table to its files: " + fix.Flush,
 			"Copy the files as root on its host, and go on only if that has worked: " + fix.Copy,
+			"Count the rows on " + n.Name + ", and go on also if that fails: " + fix.Count,
 			"Run the repair on " + n.Name + ", which locks the table meanwhile: " + fix.Repair,
-			"If the second count is lower, keep the copy, and get the missing rows from a backup.",
+			repair.Compare,
 			"If the repair ends with OK, and the error log names no other table, type " + quoted(repairedWords) + ".",
 			"If the repair fails, type " + quoted(rebuildWords(n)) + " for an SST.",
 		},

@@ -41,8 +41,9 @@ func damaged(_ *rule.View, n *model.Node) *model.Finding {
 			Do: []string{
 				"Have " + n.Name + " write the table to its files: " + mark.Statement(fix.Flush),
 				"Copy them, as root on its host: " + mark.Statement(fix.Copy),
-				"Only if that has worked, run on " + n.Name + ": " + mark.Statement(fix.Repair),
-				"If the second count is lower, keep the copy, and get the missing rows from a backup.",
+				"Count the rows on " + n.Name + ", which can fail: " + mark.Statement(fix.Count),
+				"Only if the copy has worked, run on " + n.Name + ": " + mark.Statement(fix.Repair),
+				repair.Compare,
 				"Then confirm the repair in galeratop recover, which ends this warning.",
 			},
 			Evidence: []model.Evidence{rule.Reported(n, "error log", line)},

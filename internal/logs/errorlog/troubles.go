@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -84,9 +85,13 @@ func cutOffs(events []Event) (times []time.Time) {
 	return times
 }
 
+// survivedDamage is damage of a MyISAM or Aria table that never stops a server, and so is no cause of a failed start.
+var survivedDamage = []string{"Read page with wrong checksum", "Couldn't repair table"}
+
 // ShowsDamage reports whether the server could not read some of its lasting data. A full disk breaks temporary tables.
 func (e *Event) ShowsDamage() bool {
 	corrupt := e.Cause != nil && e.Cause.ID == CauseCorrupt
+	corrupt = corrupt || (repair.For(e.Text) != "" && containsAny(e.Text, survivedDamage))
 	return corrupt && e.Kind != Summary && !strings.Contains(e.Text, "#sql")
 }
 

@@ -15,6 +15,7 @@ func TestOnlyMyISAMAndAriaAreRepairedInPlace(t *testing.T) {
 		"Index for table './shop/log.MYI' is corrupt; try to repair it":      "REPAIR LOCAL TABLE `shop`.`log`",
 		"Index for table './shop/log#P#p1.MAI' is corrupt; try to repair it": "REPAIR LOCAL TABLE `shop`.`log`",
 		`Got error '176 "Read page with wrong checksum"' for './shop/t.MAI'`: "REPAIR LOCAL TABLE `shop`.`t`",
+		"Couldn't repair table: shop.t":                                      "REPAIR LOCAL TABLE `shop`.`t`",
 
 		"InnoDB: Flagged corruption of `PRIMARY` in table `shop`.`t` in CHECK": "",
 		"Index for table './shop/a@002db.MYI' is corrupt; try to repair it":    "",
@@ -37,7 +38,7 @@ func TestARepairGetsPastTheStrictModeOfPXCAndRestoresIt(t *testing.T) {
 	} {
 		n := &model.Node{Sample: &model.Sample{}}
 		n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"pxc_strict_mode": mode}}
-		if got := On(n, line); !strings.Contains(got.Repair, "; "+want+"; SELECT") {
+		if got := On(n, line); !strings.HasPrefix(got.Repair, want+"; SELECT") {
 			t.Errorf("%q: got %q, want %q", mode, got, want)
 		}
 		if got := On(n, "InnoDB: Failed to read page 5 from file './app/t.ibd'"); got != nil {
@@ -67,7 +68,17 @@ func TestARepairKeepsTheFilesOfItsTableAndCountsTheRows(t *testing.T) {
 	if kept, _ := filepath.Glob(dir + ".table.*/*"); len(kept) != 6 {
 		t.Errorf("got %v, want two copies of the table's three files", kept)
 	}
-	if counts := strings.Count(fix.Repair, "COUNT(*)"); counts != 2 {
-		t.Errorf("%q counts the rows %d times, want before and after", fix.Repair, counts)
+	if !strings.Contains(fix.Count, "COUNT(*)") || !strings.HasSuffix(fix.Repair, "; "+fix.Count) {
+		t.Errorf("got %q and %q, want the rows counted before and after", fix.Count, fix.Repair)
+	}
+}
+
+func TestTheGrantsAreReadAgainAfterTheRepairOfASystemTable(t *testing.T) {
+	for table, want := range map[string]bool{"mysql.db": true, "app.db": false} {
+		line := "Couldn't repair table: " + table
+		fix := On(&model.Node{Sample: &model.Sample{}}, line)
+		if strings.Contains(fix.Repair, "FLUSH LOCAL PRIVILEGES") != want {
+			t.Errorf("%s: got %q", line, fix.Repair)
+		}
 	}
 }
