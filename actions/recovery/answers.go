@@ -53,7 +53,9 @@ type declared struct {
 
 func (e declared) apply(c *Choices, at time.Time) {
 	c.Words[e.words] = Declaration{At: at, Dead: e.dead, seqno: e.seqno}
-	c.declaredDead = c.declaredDead || e.dead
+	if e.dead {
+		c.everDead = append(c.everDead, e.words)
+	}
 }
 
 // choseWay says how a node comes back.

@@ -34,7 +34,7 @@ type Assistant struct {
 
 	mutex      sync.Mutex
 	readings   map[string]*actions.Reading
-	positioned map[string]*actions.Reading  // the last that a host has answered, if it has a recovered position
+	positioned map[string]*actions.Reading  // of each host, the last successful one, if that has a recovered position
 	entries    []entry                      // replaced or appended to, never changed
 	listening  []string                     // see Evidence
 	hindrance  string                       // likewise
@@ -43,7 +43,7 @@ type Assistant struct {
 	garbds     map[string][]host.Arbitrator // likewise
 	garbdsRead time.Time
 	failed     failedStep
-	lostTurns  int // confirmations in a row that have waited for their turn in vain
+	expired    int // confirmations in a row whose step has not become the next one again
 	own        ownWrites
 	left       left.List
 }

@@ -183,7 +183,7 @@ func (a *Assistant) store(readings []*actions.Reading) {
 	}
 }
 
-// isUnread reports whether a reading has failed to show if a stopped server has run.
+// isUnread reports whether a reading tells nothing: its host did not answer, or its files could not be read.
 func isUnread(r *actions.Reading) bool {
 	if r.Err != nil {
 		return true

@@ -13,67 +13,74 @@ import (
 func (a *Assistant) awaitTurn(ctx context.Context, confirmed *steps.Move) *steps.Move {
 	const interval = 200 * time.Millisecond
 	patience := a.patienceFor(confirmed)
-	other, changed := "", time.Now()
-	for end := changed.Add(2 * patience); ; time.Sleep(interval) {
+	next, nextSince := "", time.Now()
+	for end := nextSince.Add(2 * patience); ; time.Sleep(interval) {
 		m := a.Next()
 		if m.Instead != nil && m.Instead.ID() == confirmed.ID() {
 			m = m.Instead
 		}
-		if m.ID() != other {
-			other, changed = m.ID(), time.Now()
+		if m.ID() != next {
+			next, nextSince = m.ID(), time.Now()
 		}
-		hasTurn := m.ID() == confirmed.ID()
-		if hasTurn || time.Now().After(end) || time.Since(changed) > patience {
-			a.noteTurn(confirmed, hasTurn)
+		isNext := m.ID() == confirmed.ID()
+		if isNext || time.Now().After(end) || time.Since(nextSince) > patience {
+			a.countExpired(confirmed, isNext)
 			return m
 		}
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || !a.lookAgain(ctx, confirmed, m) {
 			return m
-		}
-		switch {
-		case m.Situation == readingID: // each change of a link has the error logs read again
-		case !a.linkMayFlap(m), confirmed.Agreed && m.Kind == steps.Act && bootstraps(*m.Order):
-			return m
-		case m.Kind == steps.Ask && m.Question.Need == steps.NeedRead:
-			a.Read(ctx, m.Question, nil)
-		case asksForDead(m), m.Kind == steps.Refused: // these rest on readings that nothing else renews
-			a.reread(ctx, a.dependencies(m), strayPollInterval)
-		default:
-			a.Refresh(ctx)
 		}
 	}
+}
+
+// lookAgain renews what the next move rests on. It reports whether the confirmed one is worth waiting for.
+func (a *Assistant) lookAgain(ctx context.Context, confirmed, next *steps.Move) bool {
+	switch {
+	case next.Situation == readingID: // each change of a link has the error logs read again
+	case !a.linkMayFlap(next):
+		return false
+	case confirmed.Agreed && next.Kind == steps.Act && bootstraps(*next.Order): // no answer is lost by going on
+		return false
+	case next.Kind == steps.Ask && next.Question.Need == steps.NeedRead:
+		a.Read(ctx, next.Question, nil)
+	case asksForDead(next), next.Kind == steps.Refused: // these rest on readings that nothing else renews
+		a.reread(ctx, a.dependencies(next), strayPollInterval)
+	default:
+		a.Refresh(ctx)
+	}
+	return true
 }
 
 // patienceFor returns how long another move must stay to replace a confirmed one. That grows with each confirmation
 // that was lost: a link whose rhythm matched a fixed time would cost them all.
 func (a *Assistant) patienceFor(confirmed *steps.Move) time.Duration {
-	const least, mostDoublings = 20 * time.Second, 2
-	if confirmed.Agreed {
-		return least
+	patience := []time.Duration{20 * time.Second, 40 * time.Second, 80 * time.Second}
+	if confirmed.Agreed { // an earlier answer covers it
+		return patience[0]
 	}
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	return least << min(a.lostTurns, mostDoublings)
+	return patience[min(a.expired, len(patience)-1)]
 }
 
-func (a *Assistant) noteTurn(confirmed *steps.Move, hadTurn bool) {
+func (a *Assistant) countExpired(confirmed *steps.Move, isNext bool) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	switch {
 	case confirmed.Agreed: // it costs no answer
-	case hadTurn:
-		a.lostTurns = 0
+	case isNext:
+		a.expired = 0
 	default:
-		a.lostTurns++
+		a.expired++
 	}
 }
 
-// linkMayFlap reports whether no node is Primary, and a confirmed move may have been replaced only for a moment: by a
-// wait, because a member has just gone silent, or because one that was declared dead has shown up.
+// linkMayFlap reports whether a confirmed move may have been replaced only for a moment. No node is Primary then, and
+// the next move waits, or asks about a silent member, or a member that was declared dead has shown up.
 func (a *Assistant) linkMayFlap(next *steps.Move) bool {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	w := newWorld(a.evidence())
-	mayPass := next.Kind == steps.Watch || asksForDead(next) || slices.ContainsFunc(w.members, (*node).isAbandoned)
-	return len(w.primaries) == 0 && mayPass
+	passing := next.Kind == steps.Watch || asksForDead(next) || slices.ContainsFunc(w.members, (*node).isAbandoned)
+	return len(w.primaries) == 0 && passing
 }

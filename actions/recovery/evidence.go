@@ -87,8 +87,8 @@ type Choices struct {
 	// ownHolds has the IDs of nodes whose holds tell this console nothing new: it has placed them, or the operator has
 	// chosen to keep these nodes.
 	ownHolds map[string]bool
-	// declaredDead is true if any member was, even if that declaration has ended.
-	declaredDead bool
+	// everDead has the words of each member that was declared dead, even if that declaration has ended.
+	everDead []string
 }
 
 // Declaration is something that the operator vouched for.

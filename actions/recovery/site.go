@@ -89,7 +89,10 @@ func (w *world) openWay(m *steps.Move, n *node) *steps.Move {
 			m.Will = append(slices.Clip(m.Will), "First make sure that garbd is stopped. "+strayArbitratorMeans)
 		}
 	}
-	m.Will = append(slices.Clip(m.Will), "If you have blocked port 4567 to "+n.Name+", open it now.")
+	// For a node of the side that is kept, a person would open the whole link, and let the others join unsaved.
+	if slices.Contains(w.Choices.Losers, n.ID) || slices.Contains(w.Choices.everDead, n.deadWords) {
+		m.Will = append(slices.Clip(m.Will), "If you have blocked port 4567 to "+n.Name+", open it now.")
+	}
 	return m
 }
 
@@ -106,7 +109,7 @@ func (w *world) stopStrayArbitrator() *steps.Move {
 	return nil
 }
 
-func (w *world) mayBeBlocked() bool { return w.Choices.declaredDead || len(w.Choices.Losers) > 0 }
+func (w *world) mayBeBlocked() bool { return len(w.Choices.everDead) > 0 || len(w.Choices.Losers) > 0 }
 
 // mayHaveQuorum reports whether so many silent members may be a Primary Component. Half of all may, by their weights
 // or with an arbitrator.

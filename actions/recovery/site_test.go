@@ -103,3 +103,17 @@ func TestARecoveredPositionOutlastsALostLink(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheStartOfANodeThatWasDeclaredDeadHasThePortOpened(t *testing.T) {
+	adviceFor := func(dead string) []string {
+		w := newFixture(3)
+		w.view(1, 3)
+		w.gone(2)
+		w.crashed(2, 998)
+		w.Choices.everDead = []string{dead + " is dead"}
+		return w.next().Will
+	}
+	if own, other := adviceFor("db2"), adviceFor("db3"); len(own) != len(other)+1 {
+		t.Errorf("want one more advice in %q than in %q", own, other)
+	}
+}

@@ -375,7 +375,7 @@ func (w *Walkthrough) start(ctx context.Context, m *steps.Move) (run steps.Run, 
 		defer close(checking)
 		run, instead = w.Guide.Start(ctx, m)
 	})
-	w.printProgress(checking, "checks before the start; Ctrl-C cancels the step", nil)
+	w.printProgress(checking, "checks before the start, which can wait for a link; Ctrl-C leaves", nil)
 	all.Wait()
 	return run, instead
 }

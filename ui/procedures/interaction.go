@@ -35,7 +35,7 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 		took := s.Now().Sub(w.began)
 		t := interaction{prompt: s.Spinner(took) + " " + w.busy + ", for " + draw.Duration(took), passive: true}
 		if w.cancelStart != nil && !w.unattended() { // it may wait a minute for a link
-			t.hints, t.keys = hint("c", "cancel this step"), onKey("c", (*Walkthrough).withdraw)
+			t.hints, t.keys = hint("c", "cancel this step"), onKey("c", (*Walkthrough).cancelStep)
 		}
 		return t
 	case w.unattended() && !w.instead:

@@ -115,6 +115,7 @@ func (w *Walkthrough) Poll(s *console.Console) tea.Cmd {
 	return func() tea.Msg {
 		g.Refresh(ctx)
 		m := g.Next()
+		//nolint:contextcheck // the console has ctx
 		return Continuation(func(s *console.Console) tea.Cmd { return w.applyPoll(s, m) })
 	}
 }

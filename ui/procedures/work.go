@@ -88,7 +88,7 @@ func (w *Walkthrough) recheck(s *console.Console) tea.Cmd {
 	return func() tea.Msg {
 		g.Refresh(ctx)
 		m := g.Next()
-		return Continuation(func(s *console.Console) tea.Cmd {
+		return Continuation(func(s *console.Console) tea.Cmd { //nolint:contextcheck // the console has ctx
 			cmd := w.advance(s, m)
 			if now := w.shown(); now.Kind == steps.Ask && now.Question.Need == steps.NeedRead {
 				return w.readHosts(s, now.Question, "reading hosts")
@@ -111,7 +111,7 @@ func (w *Walkthrough) startStep(s *console.Console, plan *actions.Plan) tea.Cmd 
 	w.held = w.held && len(m.Covers) == 0
 	w.setBusy(s, "checking again before the start")
 	g := w.guide
-	ctx, cancel := context.WithCancel(s.Ctx)
+	ctx, cancel := context.WithCancel(s.Ctx) // a step that starts goes on with it, so only cancelStep ends it
 	w.cancelStart = cancel
 	return func() tea.Msg {
 		run, instead := g.Start(ctx, &m)
@@ -131,8 +131,8 @@ func (w *Walkthrough) startStep(s *console.Console, plan *actions.Plan) tea.Cmd 
 	}
 }
 
-// withdraw takes back the confirmation of a step that has not begun.
-func (w *Walkthrough) withdraw(*console.Console) tea.Cmd {
+// cancelStep takes back the confirmation of a step that has not begun.
+func (w *Walkthrough) cancelStep(*console.Console) tea.Cmd {
 	w.cancelStart()
 	return nil
 }
