@@ -149,7 +149,8 @@ func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	const again = 5 * time.Second
 	// The statements of a rule must hold still: their undoing has to fit what a person has pasted.
 	printsRule := len(p.byHand) > 0 && !p.limits && p.order().Rule != sweep.NoRule
-	due := p.survey == nil || (p.refused && !printsRule && s.Now().Sub(p.looked) >= again)
+	mayChange := p.refused && !printsRule
+	due := p.survey == nil || (mayChange && s.Now().Sub(p.looked) >= again)
 	if p.explains && p.survey != nil {
 		return p.explain(s)
 	}
