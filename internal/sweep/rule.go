@@ -70,9 +70,8 @@ type ruleState struct {
 	has     bool
 	mayHave bool // also after an error, which leaves it open whether the rule is there
 	// lost is true once somebody has removed the rule, or ProxySQL has restarted. It is not added again.
-	lost bool
-	// refuses is true once a refusal has replaced the diversion.
-	refuses bool
+	lost    bool
+	diverts bool  // what it has is a diversion
 	hits    int64 // as ProxySQL counts them, anew at each load of its rules
 	count   int64 // since the job began
 	err     error
@@ -95,13 +94,22 @@ func (k *keeper) keep(ctx context.Context, wanted bool) {
 			state.note(p, balancer.Removal(k.rule.QueryRule))
 		case !wanted, state.lost:
 		case !state.has:
-			state.err = p.AddRule(ctx, k.rule)
-			state.mayHave, state.has, state.refuses, state.hits = true, state.err == nil, false, 0
-			state.note(p, k.rule.Statements())
+			state.add(ctx, p, k.rule)
 		default:
 			state.countHits(p.Hits(ctx, k.rule.QueryRule))
+			if state.has && state.diverts != k.rule.Diverts {
+				state.add(ctx, p, k.rule)
+			}
 		}
 	})
+}
+
+func (s *ruleState) add(ctx context.Context, p balancer.Proxy, rule *balancer.Rule) {
+	s.mayHave, s.err = true, p.AddRule(ctx, rule)
+	if s.err == nil {
+		s.has, s.diverts, s.hits = true, rule.Diverts, 0
+	}
+	s.note(p, rule.Statements())
 }
 
 func (s *ruleState) note(p balancer.Proxy, statements []string) {
@@ -148,7 +156,7 @@ func (k *keeper) report(j *job) (goesOn bool) {
 		}
 	}
 	j.status.QueryRule, j.ruleIn, j.ruleErr = k.rule.QueryRule, has, errors.Join(failures...)
-	j.status.LetsAllThrough = k.trial.result == onlyTransactions
+	j.status.LetsAllThrough, j.refusalHurt = k.trial.result == onlyTransactions, k.trial.result == refusalHurts
 	k.worked = k.worked || len(has) > 0
 	j.ruleHelps = k.worked && k.wanted == (len(has) > 0)
 	return goesOn
@@ -157,8 +165,8 @@ func (k *keeper) report(j *job) (goesOn bool) {
 // tend is called at each tick of a job, and reports whether that goes on.
 func (k *keeper) tend(ctx context.Context, s *model.Snapshot, j *job) (goesOn bool) {
 	if time.Since(k.looked) >= ruleInterval {
+		k.chooseForm(ctx, s, j)
 		k.keep(ctx, !j.paused.Load())
-		k.tryRefusal(ctx, s, j)
 	}
 	return k.report(j)
 }
@@ -186,6 +194,8 @@ func (j *job) describeRule() (text string, err error) {
 	switch diverts := j.status.QueryRule.Diverts && len(j.ruleIn) > 0; {
 	case diverts && j.status.LetsAllThrough:
 		text += " It holds nothing back, since every copy comes inside a transaction."
+	case diverts && j.refusalHurt:
+		text += " Its clients time out again, since commits fell while they were refused at once."
 	case diverts:
 		text += " It lets the copies inside transactions through, and the others time out."
 	}

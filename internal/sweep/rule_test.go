@@ -148,15 +148,36 @@ func TestADiversionShowsWhetherTransactionsSendTheStatement(t *testing.T) {
 	}
 }
 
-func TestADiversionStaysUntilEveryProxySQLHasTakenTheRefusal(t *testing.T) {
+func TestAProxySQLThatMissesTheRefusalGetsItLater(t *testing.T) {
 	lb1, lb2 := &fakeProxy{name: "lb1"}, &fakeProxy{name: "lb2"}
 	k := &keeper{rule: &balancer.Rule{}, proxies: []balancer.Proxy{lb1, lb2}, states: make([]ruleState, 2)}
 	k.rule.Diverts = true
 	k.keep(t.Context(), true)
+	k.rule.Diverts = false
 	for _, lb2.down = range []error{balancer.ErrPendingEdits, nil} {
-		k.refuse(t.Context())
-		if fails := lb2.down != nil; k.rule.Diverts != fails || k.states[1].refuses == fails || !k.states[0].refuses {
-			t.Errorf("with %v: diverts: %v, and the instances are %+v", lb2.down, k.rule.Diverts, k.states)
+		k.keep(t.Context(), true)
+		fails, second := lb2.down != nil, k.states[1]
+		if k.states[0].diverts || !second.has || second.diverts != fails || (second.err != nil) != fails {
+			t.Errorf("with %v: the instances are %+v", lb2.down, k.states)
+		}
+	}
+}
+
+func TestARefusalGivesWayToItsDiversionIfCommitsFall(t *testing.T) {
+	for _, c := range []struct {
+		age    time.Duration
+		lately Service
+		want   trialResult
+	}{
+		{5 * time.Second, Service{Known: true, Commits: 4}, refusalHurts},
+		{5 * time.Second, Service{Known: true, Commits: 70}, noTransactions},
+		{5 * time.Second, Service{}, noTransactions},
+		{time.Second, Service{Known: true, Commits: 4}, noTransactions},
+		{time.Hour, Service{Known: true, Commits: 4}, noTransactions},
+	} {
+		tried := trial{result: noTransactions, refusedSince: time.Unix(0, 0), commits: 80}
+		if tried.judgeRefusal(tried.refusedSince.Add(c.age), c.lately); tried.result != c.want {
+			t.Errorf("%+v: got %d", c, tried.result)
 		}
 	}
 }

@@ -51,7 +51,9 @@ type job struct {
 	ruleErr error    // why others do not
 	// ruleHelps is true if the rule is in some ProxySQL, or was and has been removed as wanted.
 	ruleHelps bool
-	halted    error
+	// refusalHurt is true once a refusal has given way to its diversion.
+	refusalHurt bool
+	halted      error
 }
 
 // Owns reports whether a plan is run by Execute.

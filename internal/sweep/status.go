@@ -105,6 +105,8 @@ const (
 	settles = time.Second
 	// watchedFor is how long the service is measured after a single kill.
 	watchedFor = 7 * time.Second
+	// A step is taken back if commits fall below that share within that time.
+	brakesBelow, brakesWithin = 2.0 / 3, time.Minute
 )
 
 // update brings the status up to date.
@@ -183,13 +185,13 @@ func (j *job) running() (copies int) {
 // brake pauses a run that keeps killing if commits fall in its first minute. They may fall for another reason, or by
 // chance, but a needless pause costs only one key.
 func (j *job) brake(s *model.Snapshot) {
-	const within, over, share = time.Minute, 6 * time.Second, 2.0 / 3
+	const over = 6 * time.Second
 	age := time.Since(j.began)
-	if j.Lasts == 0 || j.braked || age < settles+over || age > within {
+	if j.Lasts == 0 || j.braked || age < settles+over || age > brakesWithin {
 		return
 	}
 	lately := j.serviceSince(s, time.Now().Add(-over))
-	if lately.Known && lately.Commits < share*j.before.Commits {
+	if lately.Known && lately.Commits < brakesBelow*j.before.Commits {
 		j.braked, j.status.WhenPaused = true, lately
 		j.paused.Store(true)
 	}

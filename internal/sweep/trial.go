@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -21,6 +20,7 @@ const (
 	noTransactions             // a refusal can take its place
 	transactionsToo
 	onlyTransactions // it holds nothing back
+	refusalHurts     // commits fell when a refusal had taken its place
 )
 
 // sighting is what one tick of a trial has seen.
@@ -40,6 +40,8 @@ type trial struct {
 	diverted     bool      // at any look
 	matchedSince time.Time // zero until the rule has matched
 	quiet        *sighting // the first since which no copy has run
+	refusedSince time.Time
+	commits      float64 // a second, just before that
 }
 
 // mayRefuseLater reports whether a diversion may become a refusal. That would split the transactions that were seen
@@ -76,32 +78,38 @@ func (t *trial) judgeCopies(now sighting) trialResult {
 	return undecided
 }
 
-// tryRefusal goes on with the trial of a diversion, and replaces that with a refusal if no transaction needs it.
-func (k *keeper) tryRefusal(ctx context.Context, s *model.Snapshot, j *job) {
-	diverting := k.wanted && k.rule.Diverts
-	if !diverting || k.trial.result == transactionsToo {
-		return
-	}
-	if now, err := k.look(ctx, s, j); err == nil {
-		k.trial.add(now)
-	}
-	if k.trial.result == noTransactions && j.mayRefuseLater() {
-		k.refuse(ctx)
+// chooseForm goes on with the trial of a diversion, and chooses between that and a refusal.
+func (k *keeper) chooseForm(ctx context.Context, s *model.Snapshot, j *job) {
+	t := &k.trial
+	switch {
+	case !k.wanted, t.result == transactionsToo, t.result == refusalHurts:
+	case !t.refusedSince.IsZero():
+		t.judgeRefusal(time.Now(), j.serviceOfTrial(s))
+		k.rule.Diverts = t.result == refusalHurts
+	case k.rule.Diverts:
+		if now, err := k.look(ctx, s, j); err == nil {
+			t.add(now)
+		}
+		if t.result == noTransactions && j.mayRefuseLater() {
+			k.rule.Diverts, t.refusedSince, t.commits = false, time.Now(), j.serviceOfTrial(s).Commits
+		}
 	}
 }
 
-// refuse leaves the rule a diversion, to be tried again, until every instance that has it has taken the refusal.
-func (k *keeper) refuse(ctx context.Context) {
-	refusal, failures := *k.rule, make([]error, len(k.proxies))
-	refusal.Diverts = false
-	eachProxy(ctx, k.proxies, func(ctx context.Context, i int) {
-		if p, state := k.proxies[i], &k.states[i]; state.has && !state.refuses {
-			failures[i] = p.AddRule(ctx, &refusal)
-			state.err, state.refuses = failures[i], failures[i] == nil
-			state.note(p, refusal.Statements())
-		}
-	})
-	k.rule.Diverts = errors.Join(failures...) != nil
+// judgeRefusal compares a refusal with its diversion. Clients that retry at once send thousands of copies a second
+// unless they have to wait, and can overload ProxySQL itself.
+func (t *trial) judgeRefusal(now time.Time, lately Service) {
+	age := now.Sub(t.refusedSince)
+	counts := age >= trialLasts && age <= brakesWithin
+	if counts && lately.Known && lately.Commits < brakesBelow*t.commits {
+		t.result = refusalHurts
+	}
+}
+
+func (j *job) serviceOfTrial(s *model.Snapshot) Service {
+	j.mutex.Lock()
+	defer j.mutex.Unlock()
+	return j.serviceSince(s, time.Now().Add(-trialLasts))
 }
 
 // look asks the instances that have the rule.

@@ -30,7 +30,7 @@ type Proxy interface {
 	HasTransactions(ctx context.Context, user string) (bool, error)
 	// CheckRules returns why no rule may be added now.
 	CheckRules(ctx context.Context) error
-	// AddRule does nothing if the rule is there already, but turns it from a diversion into a refusal.
+	// AddRule does nothing if the rule is there already, but turns a diversion into a refusal, or back.
 	AddRule(ctx context.Context, rule *Rule) error
 	// RemoveRule leaves other people's pending edits pending.
 	RemoveRule(ctx context.Context, rule clue.QueryRule) error
@@ -266,7 +266,7 @@ func (p *proxySQL) AddRule(ctx context.Context, rule *Rule) error {
 	return p.editRules(ctx, func(ctx context.Context) error {
 		statements := rule.Statements()
 		if at := slices.IndexFunc(p.setup.rules, rule.Same); at >= 0 {
-			if replaces := p.setup.rules[at].Diverts && !rule.Diverts; !replaces {
+			if p.setup.rules[at].Diverts == rule.Diverts {
 				return nil // a peer of its ProxySQL Cluster has passed it on
 			}
 			statements = slices.Insert(statements, 0, deleteRule(rule.QueryRule))

@@ -188,6 +188,11 @@ func diverts(t *testing.T, n *cluster.Node) {
 	if err := s.send(asText); !ask.IsServerError(err, errRefused) || len(found) != 1 || found[0].Diverts {
 		t.Errorf("want a refusal in place of the diversion, got %v and %v", err, found)
 	}
+	rule.Diverts = true
+	cluster.Must(t, s.client.AddRule(t.Context(), rule))
+	if err := s.send(asText); !ask.IsServerError(err, errTimeout) {
+		t.Errorf("want the diversion back, got %v", err)
+	}
 }
 
 func leavesEdits(t *testing.T, n *cluster.Node) {
