@@ -282,3 +282,20 @@ func TestKillsAreNotPresetIfMostOfTheirClientsWouldKeepTheirConnection(t *testin
 		}
 	}
 }
+
+func TestADiversionIsNotPausedForAFallFromNearlyNoCommits(t *testing.T) {
+	n := &model.Node{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}
+	for _, c := range []struct {
+		before          float64
+		diverts, pauses bool
+	}{{0.2, true, false}, {0.2, false, true}, {30, true, true}} {
+		now := time.Now()
+		j := &job{Survey: &Survey{Selector: Selector{Nodes: []string{n.ID}}}, Order: Order{Lasts: time.Hour}}
+		j.began, j.before = now.Add(-10*time.Second), Service{Known: true, Commits: c.before}
+		j.status.QueryRule.Diverts = c.diverts
+		j.meterOf(n.ID).marks = []totals{{at: now.Add(-5 * time.Second)}, {at: now}}
+		if j.brake(&model.Snapshot{Nodes: []*model.Node{n}}); j.paused.Load() != c.pauses {
+			t.Errorf("%+v: got the opposite", c)
+		}
+	}
+}

@@ -190,6 +190,10 @@ func (j *job) brake(s *model.Snapshot) {
 	if j.Lasts == 0 || j.braked || age < settles+over || age > brakesWithin {
 		return
 	}
+	// A diversion spares transactions, and from so few commits, chance alone would end it before the old copies end.
+	if j.status.QueryRule.Diverts && j.before.Commits < 1 {
+		return
+	}
 	lately := j.serviceSince(s, time.Now().Add(-over))
 	if lately.Known && lately.Commits < brakesBelow*j.before.Commits {
 		j.braked, j.status.WhenPaused = true, lately
