@@ -89,11 +89,16 @@ func (w *world) openWay(m *steps.Move, n *node) *steps.Move {
 			m.Will = append(slices.Clip(m.Will), "First make sure that garbd is stopped. "+strayArbitratorMeans)
 		}
 	}
-	// For a node of the side that is kept, a person would open the whole link, and let the others join unsaved.
-	if slices.Contains(w.Choices.Losers, n.ID) || slices.Contains(w.Choices.everDead, n.deadWords) {
+	// If both ends are on our side, a person would open the whole link for nothing, and let the others join unsaved.
+	if w.mayBeCutOff(n) || slices.ContainsFunc(w.inState(inPrimary), w.mayBeCutOff) {
 		m.Will = append(slices.Clip(m.Will), "If you have blocked port 4567 to "+n.Name+", open it now.")
 	}
 	return m
+}
+
+// mayBeCutOff reports whether a person was advised to block the port to a node.
+func (w *world) mayBeCutOff(n *node) bool {
+	return slices.Contains(w.Choices.Losers, n.ID) || slices.Contains(w.Choices.everDead, n.deadWords)
 }
 
 const strayArbitratorMeans = "An arbitrator stays Primary when the servers of its side are stopped. " +

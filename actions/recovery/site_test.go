@@ -104,16 +104,19 @@ func TestARecoveredPositionOutlastsALostLink(t *testing.T) {
 	}
 }
 
-func TestOnlyTheStartOfANodeThatWasDeclaredDeadHasThePortOpened(t *testing.T) {
-	adviceFor := func(dead string) []string {
+func TestThePortIsOpenedOnlyForAStartThatCrossesTheBlock(t *testing.T) {
+	adviceIfDead := func(name string) []string {
 		w := newFixture(3)
 		w.view(1, 3)
 		w.gone(2)
 		w.crashed(2, 998)
-		w.Choices.everDead = []string{dead + " is dead"}
+		w.Choices.everDead = []string{name + " is dead"}
 		return w.next().Will
 	}
-	if own, other := adviceFor("db2"), adviceFor("db3"); len(own) != len(other)+1 {
-		t.Errorf("want one more advice in %q than in %q", own, other)
+	neither := adviceIfDead("db4")
+	for end, name := range map[string]string{"the joiner": "db2", "a member of the Primary Component": "db3"} {
+		if got := adviceIfDead(name); len(got) != len(neither)+1 {
+			t.Errorf("%s was declared dead: want one more advice in %q than in %q", end, got, neither)
+		}
 	}
 }
