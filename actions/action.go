@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,6 +42,12 @@ type Outcome struct {
 	Text   string
 	Ran    []string // the exact statements sent or commands started
 	Output []string // the tail of the commands' output
+}
+
+// NotRun is the outcome of a step that has failed before its statement.
+func NotRun(err error) Outcome {
+	text := prose.Join("The statement was not run.", model.Printable(err.Error(), 300))
+	return Outcome{Stage: Wrong, Text: text}
 }
 
 var actionTable []*Action

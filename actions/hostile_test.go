@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/internal/clue"
@@ -95,13 +97,14 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
 	survey := &sweep.Survey{
 		Selector: sweep.Selector{Form: "select ?", Idle: id == clue.CloseIdle, User: "web", Nodes: []string{n.ID}},
-		Accounts: []sweep.Account{{Host: "%"}},
 	}
 	switch id {
 	case clue.LimitAccount:
-		return survey.PlanLimit(s.Snapshot, actions.Session{}, 1)
+		account := &accountlimit.Survey{Survey: survey, Accounts: []accountlimit.Account{{Host: "%"}}}
+		return account.Plan(s.Snapshot, actions.Session{}, 1)
 	case clue.LiftLimit:
-		return sweep.PlanLift(s.Snapshot, actions.Session{}, n.ID, []clue.AccountLimit{{User: "web", Host: "%", Limit: 1}})
+		limits := []clue.AccountLimit{{User: "web", Host: "%", Limit: 1}}
+		return accountlimit.PlanLift(s.Snapshot, actions.Session{}, n.ID, limits)
 	}
 	return survey.Plan(s.Snapshot, actions.Session{}, sweep.Order{Lasts: time.Minute})
 }
@@ -110,11 +113,11 @@ func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
 	rule, behindProxy := clue.QueryRule{By: "dba@ops1"}, *s.Snapshot
 	behindProxy.Balancers = []model.Balancer{{Name: "lb1", Found: clue.AtBalancer{Rules: []clue.QueryRule{rule}}}}
 	if id == clue.RemoveQueryRule {
-		return sweep.PlanRemoval(&behindProxy, actions.Session{}, rule)
+		return queryrule.PlanRemoval(&behindProxy, actions.Session{}, rule)
 	}
 	survey := &sweep.Survey{Selector: sweep.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}
-	survey.Obstacles = map[string]error{"lb1": nil}
-	return survey.Plan(&behindProxy, actions.Session{}, sweep.Order{Lasts: time.Minute, Rule: sweep.Refuse})
+	offer := &queryrule.Offer{Survey: survey, Instances: []queryrule.Instance{{Name: "lb1"}}}
+	return offer.Plan(&behindProxy, actions.Session{}, queryrule.Divert)
 }
 
 func indexTurn(t *testing.T, s *site, n *model.Node) alter.Turn {

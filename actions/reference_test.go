@@ -27,7 +27,7 @@ func TestReferenceOfActions(t *testing.T) {
 		clue.CloseIdle:       "Close the idle connections of an account (`a` on its finding)",
 		clue.LimitAccount:    "Limit the connections of an account (`l` after either)",
 		clue.LiftLimit:       "Lift that limit (`a` on its finding)",
-		clue.RefuseStatement: "Refuse or delay a statement with a query rule (`a` on its finding)",
+		clue.RefuseStatement: "Hold a statement back with a query rule (`a` on its finding)",
 		clue.RemoveQueryRule: "Remove that rule (`a` on its finding)",
 		alter.Index:          "Add or drop an index on one node (`F`, `ddl --run`)",
 		alter.IndexAtOnce:    "Add or drop an index on all nodes at once (`F`, `ddl --run`)",

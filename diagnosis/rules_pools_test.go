@@ -102,7 +102,7 @@ func TestAnyConsoleLearnsOfAQueryRuleFromProxySQL(t *testing.T) {
 	late := clue.QueryRule{By: "ann@ops1", Until: modeltest.HealthyStart.Add(-time.Hour)}
 	late.User, late.Digest, late.Text = "app", "0x45077009444BA976", "CALL pay(?)"
 	other := late
-	other.By, other.Until, other.Delays = "bob@ops2", modeltest.HealthyStart.Add(time.Hour), true
+	other.By, other.Until, other.Diverts = "bob@ops2", modeltest.HealthyStart.Add(time.Hour), true
 	proxy := proxySQL("db1 active 5, db2 standby", "")
 	proxy.Found.Rules = []clue.QueryRule{other, late}
 	f := findingOf(diagnosedBehind(proxy, nil, always), "query-rule")
@@ -111,5 +111,37 @@ func TestAnyConsoleLearnsOfAQueryRuleFromProxySQL(t *testing.T) {
 	}
 	if !strings.Contains(f.Title, "pay") {
 		t.Errorf("the statement is not named: %s", f.Title)
+	}
+}
+
+func TestTheVerdictOnAQueryRuleIsCriticalWhileNobodyIsServed(t *testing.T) {
+	for name, c := range map[string]struct {
+		diverts             bool
+		commits, statements float64
+		want                model.Level
+	}{
+		"orders come in":             {true, 8, 3, model.LevelWarning},
+		"a shop that only reads":     {true, 0, 200, model.LevelWarning},
+		"the workers wait":           {true, 0.2, 1, model.LevelCritical},
+		"every order is rolled back": {false, 0, 200, model.LevelCritical},
+	} {
+		proxy := proxySQL("db1 active 5, db2 standby", "")
+		proxy.Found.Rules = []clue.QueryRule{{By: "ann@ops1", Until: modeltest.HealthyStart, Diverts: c.diverts}}
+		rates := func(s *model.Snapshot) {
+			for _, n := range s.Nodes {
+				n.Rates.Committed, n.Rates.Questions = model.R(c.commits), model.R(c.statements)
+			}
+		}
+		if f := findingOf(diagnosedBehind(proxy, rates, always), "query-rule"); f == nil || f.Level != c.want {
+			t.Errorf("%s: got %+v, want level %v", name, f, c.want)
+		}
+	}
+}
+
+func TestEditsThatWereLeftAsideInProxySQLAreAFinding(t *testing.T) {
+	proxy := proxySQL("db1 active 5, db2 standby", "")
+	proxy.Found.EditsAside = true
+	if f := findingOf(diagnosedBehind(proxy, nil, always), "query-rule"); f == nil || f.Action != clue.RemoveQueryRule {
+		t.Errorf("got %+v, want a finding that offers to put them back", f)
 	}
 }

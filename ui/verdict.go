@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -158,7 +158,7 @@ func (s *shell) offersRemedy() bool {
 		return false
 	}
 	f := &s.Snap.Findings[0]
-	canLook := s.Opt.Runner != nil && !s.Rewound && sweep.HelpsReadOnly(s.Snap, f)
+	canLook := s.Opt.Runner != nil && !s.Rewound && storm.HelpsReadOnly(s.Snap, f)
 	if s.WhyReadOnly() != "" && !canLook {
 		return false
 	}

@@ -20,7 +20,7 @@ func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 	if trx == nil {
 		return
 	}
-	if k.subject.kind == Connection {
+	if k.subject.kind == Connection || t.Guarded {
 		k.rollback += trx.Modified
 		k.longest = max(k.longest, trx.Age)
 		return
@@ -68,7 +68,7 @@ func (k *killPlanner) finish() *actions.Plan {
 	}
 	switch {
 	case k.count == 0:
-	case k.subject.kind == Connection:
+	case k.subject.kind == Connection, k.subject.guarded:
 		k.connectionEffects()
 	case k.count > k.committing:
 		k.queryEffects()
@@ -136,8 +136,12 @@ func (k *killPlanner) connectionEffects() {
 	if k.trxUnknown {
 		risk.AddUnknown(p, "The open transactions could not be read, so an unknown number of rows is rolled back.")
 	}
-	risk.Add(p, phrase.Agree(k.count, "The client loses its connection, and may reconnect.",
-		fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
+	if k.subject.mayClose() {
+		risk.Add(p, sweep.EndingOn(k.nodes))
+	} else {
+		risk.Add(p, phrase.Agree(k.count, "The client loses its connection, and may reconnect.",
+			fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
+	}
 	k.commonUnknowns()
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -43,6 +44,9 @@ var killWords = map[Kind]struct{ action, one, many string }{
 type killSubject struct {
 	kind    Kind
 	targets []*killTarget
+	// guarded is true unless a person has chosen the KILL for each thread. Package sweep then decides how it is ended.
+	guarded bool
+	rule    *terms.Filter // of the watch that has found the thread, or nil
 
 	// Filled in by the run.
 	run      *actions.Run

@@ -18,16 +18,31 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Plan returns the plan to kill the chosen threads.
+// Plan returns the plan to kill threads that a person has picked one by one.
 func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey, kind Kind) *actions.Plan {
-	subject := &killSubject{kind: kind}
+	return planFor(&killSubject{kind: kind}, s, session, chosen)
+}
+
+// PlanAll returns the plan to end the statements of a crowd, so that no transaction stays open.
+func PlanAll(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey) *actions.Plan {
+	return planFor(&killSubject{kind: Query, guarded: true}, s, session, chosen)
+}
+
+// PlanHit returns the plan to kill a thread that a watch rule has found, if it then still matches the rule.
+func PlanHit(s *model.Snapshot, session actions.Session, rule *Rule, found threads.ThreadKey) *actions.Plan {
+	p := planFor(&killSubject{kind: rule.Kind, guarded: true, rule: rule.whole}, s, session, []threads.ThreadKey{found})
+	p.Steps = p.Steps[max(len(p.Steps)-1, 0):] // package sweep prepares its session itself
+	return p
+}
+
+func planFor(subject *killSubject, s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey) *actions.Plan {
 	k := newKillPlanner(s, session, subject)
 	for _, key := range chosen {
 		if k.added[key] {
 			continue
 		}
 		k.added[key] = true
-		target := &killTarget{key: key, node: key.Node}
+		target := &killTarget{key: key, node: key.Node, Pick: sweep.Pick{Guarded: subject.guarded}}
 		subject.targets = append(subject.targets, target)
 		n := s.Node(key.Node)
 		if n == nil {
@@ -46,9 +61,6 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 
 // replan rebuilds the remaining steps against a newer snapshot.
 func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
-	if sweep.Owns(p) { // its selector is resolved on the server
-		return new(*p)
-	}
 	if len(p.Steps) == 0 { // a new plan would have no thread left to give the reason for
 		return new(*p)
 	}
@@ -141,10 +153,18 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		k.exclude(target, reason)
 		return
 	}
+	if k.calls[n] == nil {
+		k.calls[n] = culprit.CallsOn(n)
+	}
+	sign := k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row))
+	if t.Guarded && sign != culprit.NoSign {
+		k.exclude(target, actions.NewRefusal(sweep.CodeInCall, "it may run inside a stored procedure"))
+		return
+	}
 	t.gone.Store(false)
 	t.excluded.Store(false)
 	k.prepare(n)
-	k.call = cmp.Or(k.call, k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row)))
+	k.call = cmp.Or(k.call, sign)
 	k.count++
 	k.endsBackup = k.endsBackup || (t.Row != nil && isOfBackup(n, t.Row))
 	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.Row)) {
@@ -153,7 +173,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		k.addCost(t, n)
 	}
 	k.plan.Steps = append(k.plan.Steps, actions.Step{
-		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.Row), Target: target,
+		Node: n.ID, Name: n.Name, Text: k.subject.statement(n, t.Row), Target: target,
 		About: aboutThread(t.Row),
 	})
 }
@@ -205,7 +225,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 	if slices.Contains(k.nodes, n) {
 		return
 	}
-	k.nodes, k.calls[n] = append(k.nodes, n), culprit.CallsOn(n)
+	k.nodes = append(k.nodes, n)
 	k.plan.Checks = append(k.plan.Checks, actions.Check{
 		Text: n.Name + " is connected", Verdict: actions.Met,
 		Evidence: fmt.Sprintf("its threads were read %s before this view",
@@ -223,6 +243,17 @@ func (k *killPlanner) prepare(n *model.Node) {
 		})
 	}
 }
+
+// statement is killStatement, or the choice that is made just before the KILL.
+func (s *killSubject) statement(n *model.Node, p *model.Process) string {
+	if s.mayClose() {
+		return killStatement(Connection, n, p) + ", or KILL QUERY if it is a SELECT in autocommit"
+	}
+	return killStatement(s.kind, n, p)
+}
+
+// mayClose reports whether a kill of statements ends connections too.
+func (s *killSubject) mayClose() bool { return s.guarded && s.kind == Query }
 
 // killStatement returns the KILL that a plan shows. On MariaDB it names the query ID, which the server refuses
 // once a later query of the same session is under way.

@@ -11,9 +11,6 @@ import (
 // execute runs one step of a kill. The first step on a node has package sweep kill all targets there: a server builds
 // its whole process list even for one thread, so a reading for each would grow with the square of a pile-up.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
-	if sweep.Owns(r.Plan) { // a watch rule's kills keep these IDs in the audit log
-		return sweep.Execute(ctx, r, step)
-	}
 	st := &r.Plan.Steps[step]
 	subject := r.Plan.Subject.(*killSubject)
 	if subject.run != r {
@@ -50,7 +47,8 @@ func (s *killSubject) killOnNode(ctx context.Context, from int) {
 			picks, stepOf[pick] = append(picks, pick), i
 		}
 	}
-	sweep.KillPicked(ctx, s.run, s.snapshot.Node(steps[from].Node), picks, s.kind == Connection)
+	n := s.snapshot.Node(steps[from].Node)
+	sweep.KillPicked(ctx, s.run, n, sweep.Picks{Threads: picks, Closes: s.kind == Connection, Rule: s.rule})
 	for _, pick := range picks {
 		s.targets[steps[stepOf[pick]].Target].gone.Store(pick.Gone)
 		// If the run is cancelled before it comes to that step, its KILL must not be reported as never sent.

@@ -90,14 +90,18 @@ func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (op
 	}
 	for _, s := range steps {
 		t := subject.targets[r.Plan.Steps[s].Target]
-		stage, text := t.progress(subject.kind, seen, r.Runner.Options.Clock())
+		kind := subject.kind
+		if t.Closed {
+			kind = Connection
+		}
+		stage, text := t.progress(kind, seen, r.Runner.Options.Clock())
 		if stage != actions.Verifying {
 			r.Settle(s, stage, text)
 			continue
 		}
 		r.Publish(actions.Progress{Step: s, Stage: stage, Text: text})
 		open = append(open, s)
-		if t.needsResend(subject.kind, seen.threads[t.key.Thread], seen.read) {
+		if t.needsResend(kind, seen.threads[t.key.Thread], seen.read) {
 			resend(ctx, r, s)
 		}
 	}
@@ -113,7 +117,7 @@ func resend(ctx context.Context, r *actions.Run, step int) {
 	subject, begin := r.Plan.Subject.(*killSubject), time.Now()
 	t := subject.targets[r.Plan.Steps[step].Target]
 	t.resends++
-	sweep.KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), []*sweep.Pick{&t.Pick}, false)
+	sweep.KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), sweep.Picks{Threads: []*sweep.Pick{&t.Pick}})
 	o := t.Outcome
 	o.Stage, o.Text = actions.Verifying, "The procedure went on, and was killed again. "+o.Text
 	_ = r.Record(step, o, time.Since(begin))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -183,15 +182,13 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 			"Nothing is killed while the screen is frozen, or without fresh data.",
 		Undo: "W and then d disarms the rule, and so does closing this console. Its kills cannot be undone.",
 	}
-	p.Subject = sweep.Selector{Filter: w.Rule.whole, Closes: w.Rule.Kind == Connection}
 	risk.Add(p, sweep.Dangers(lookup.Where(s.Nodes, (*model.Node).Up), culprit.NoSign, false)...)
 	risk.Add(p, "This console kills every match without asking.")
 	if w.Rule.Kind == Query {
-		risk.Add(p, "A SELECT whose transaction has written up to 10,000 rows loses its connection and those rows. "+
-			"Any other transaction stays open.")
+		risk.Add(p, sweep.EndingOn(lookup.Where(s.Nodes, (*model.Node).Up)))
 	}
 	risk.AddUnknown(p, "The rule may match more than the preview has shown.")
-	p.Steps = []actions.Step{{Name: "any node", Text: "KILL " + strings.ToUpper(killWords[w.Rule.Kind].one) + " for each thread that matches the rule"}}
+	p.Steps = []actions.Step{{Name: "any node", Text: "KILL for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come
 	for i := range w.Hits {
 		t := &w.Hits[i].Thread

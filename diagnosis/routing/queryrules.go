@@ -17,7 +17,7 @@ import (
 func findQueryRules(f *front) []model.Finding {
 	x := model.Finding{
 		Action: clue.RemoveQueryRule,
-		Why:    "ProxySQL refuses or delays one statement of the application, for as long as the rule is there.",
+		Why:    "For as long as the rule is there, each client that sends the statement loses its connection and its transaction.",
 		Do: []string{
 			"Fix the statement first, as with an index, or the overload comes back. Then remove the rule.",
 			"A read-only console cannot remove it. galeratop help balancers has the statements for the admin port.",
@@ -37,16 +37,23 @@ func findQueryRules(f *front) []model.Finding {
 			x.Evidence = append(x.Evidence, rule.Fact("", "query rule in "+b.Name, text))
 		}
 	}
-	if len(places) == 0 || len(f.Nodes) == 0 {
+	if len(f.Nodes) == 0 {
 		return nil
+	}
+	if len(places) == 0 {
+		return findEditsAside(f)
 	}
 	x.Nodes = []string{f.Nodes[0].ID}
 	where := phrase.Some(slices.Compact(places))
 	x.Evidence = append(x.Evidence, rule.Reported(f.Nodes[0], "is in the cluster behind", where))
 	x.Title = "A query rule of galeratop holds back a statement in " + where
 	if first.Diverts {
-		x.Why = "For as long as the rule is there, each client that sends the statement outside a transaction waits " +
-			"in ProxySQL, and gets error 9001 for hostgroup 999001148."
+		x.Why = "For as long as the rule is there, each client that sends the statement outside a transaction gets " +
+			"error 9001 for hostgroup 999001148, and no client waits long for a connection."
+	}
+	if f.servesNobody(first) {
+		x.Level, x.Kind = model.LevelCritical, model.KindFault
+		x.Title = "Hardly any client is served. " + x.Title
 	}
 	const removedWithin = 10 * time.Second
 	if f.At.Sub(first.Until) > removedWithin {
@@ -60,12 +67,40 @@ func findQueryRules(f *front) []model.Finding {
 	return []model.Finding{x}
 }
 
+// servesNobody keeps the verdict from getting milder just because a rule has emptied the servers. The statements
+// that a rule rolls back reach them too, so only a diversion leaves a count of statements that means service.
+func (f *front) servesNobody(r *clue.QueryRule) bool {
+	const leastCommits, leastStatements = 1, 10 // a second; monitors send a few
+	var statements float64
+	for _, n := range f.Nodes {
+		statements += n.Rates.Questions.V
+	}
+	commits := f.Past.Writes.PerSecond
+	if reads := r.Diverts && statements >= leastStatements; reads || !commits.Known || commits.V >= leastCommits {
+		return false
+	}
+	return f.lasts(rule.Spell{What: "nobody served"}, 3*time.Second, model.LevelCritical)
+}
+
+// findEditsAside finds what a galeratop has left that lost its connection after it had removed its rule.
+func findEditsAside(f *front) []model.Finding {
+	for i := range f.Balancers {
+		if b := &f.Balancers[i]; b.Found.EditsAside {
+			return []model.Finding{{
+				Action: clue.RemoveQueryRule, Nodes: []string{f.Nodes[0].ID},
+				Title:    "A galeratop was interrupted in " + b.Name + ": pending edits are still set aside",
+				Why:      "Rules or variables that somebody has changed, and not yet loaded, are missing from their tables.",
+				Do:       []string{"Have galeratop put them back. They are in the tables galeratop_pending_*."},
+				Evidence: []model.Evidence{rule.Reported(f.Nodes[0], "is in the cluster behind", b.Name)},
+			}}
+		}
+	}
+	return nil
+}
+
 func describeRule(r clue.QueryRule) string {
-	verb := "refuses"
-	switch {
-	case r.Delays:
-		verb = "delays"
-	case r.Diverts:
+	verb := "holds back"
+	if r.Diverts {
 		verb = "diverts"
 	}
 	return verb + " digest " + r.Digest + " of " + mark.User(r.User)
@@ -74,7 +109,7 @@ func describeRule(r clue.QueryRule) string {
 // offerQueryRule takes the place of kills where the statement comes through ProxySQL. There, a client whose statement
 // is killed keeps its connection, so kills can fill the pool.
 func (f *front) offerQueryRule(x *model.Finding) {
-	const text = "To relieve the node now, have ProxySQL refuse the statement with a query rule. Then find its index."
+	const text = "To relieve the node now, have ProxySQL hold the statement back with a query rule. Then find its index."
 	aboutStatement := x.Action == clue.StopStatement || x.Action == clue.FindIndex
 	if !aboutStatement || !slices.ContainsFunc(x.Nodes, f.isBehindProxySQL) {
 		return

@@ -3,6 +3,7 @@ package rule
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -32,6 +33,8 @@ type writes struct {
 	at      time.Time               // of the oldest of the newest samples
 	began   time.Time               // start of the current write stop, or zero
 	seen    time.Time               // when a client was last seen waiting
+	// PerSecond is the group's commits, smoothed over some five snapshots.
+	PerSecond model.Real
 }
 
 // localCommits is the count of one node's commits, and when it was first and last seen with that value.
@@ -70,6 +73,20 @@ func (w *writes) update(s *model.Snapshot) {
 		w.head, w.from, w.began = head, oldest, time.Time{}
 	}
 	w.at = oldest
+	w.smooth(s)
+}
+
+func (w *writes) smooth(s *model.Snapshot) {
+	const weight = 0.2 // of the newest
+	head := galera.MostAdvanced(s.Members())
+	if head == nil || !head.Rates.Committed.Known {
+		return
+	}
+	now := head.Rates.Committed.V
+	if w.PerSecond.Known {
+		now = weight*now + (1-weight)*w.PerSecond.V
+	}
+	w.PerSecond = model.R(now)
 }
 
 // Stalled returns how long no commit has been observed.

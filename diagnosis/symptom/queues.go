@@ -131,7 +131,7 @@ func findQueues(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// offerForHotRow offers to kill the waiters. That costs the row no throughput, and frees their connections.
+// offerForHotRow offers a step against the waiters. That costs the row no throughput, and frees their connections.
 func offerForHotRow(v *rule.View, f *model.Finding) {
 	for _, id := range f.Nodes {
 		n := v.Snapshot.Whole().Node(id)

@@ -85,9 +85,7 @@ func offerStep(v *rule.View, n *model.Node, main *threads.Stall, f *model.Findin
 		if p == nil || main.Inferred || kill.Refusal(n, p.ID, false) != "" {
 			return
 		}
-		if f.Action = kill.Action(n, p); main.Lock == model.LockUser {
-			f.Action = kill.Connection
-		}
+		f.Action = kill.Connection // its transaction would keep the lock, and might commit without this statement
 		text := fmt.Sprintf("If they cannot wait, kill thread %d (%s). Its changes are rolled back.", p.ID, mark.Client(p))
 		step.Add(f, step.Kill(n.ID, p.ID, text))
 	}

@@ -12,6 +12,9 @@ const (
 type AtBalancer struct {
 	Queues []Queue
 	Rules  []QueryRule
+	// EditsAside is true while a galeratop has put other people's pending edits aside. That lasts only a moment, unless
+	// it loses its connection.
+	EditsAside bool
 }
 
 // Queue is a pool of a balancer whose connections are all in use.
@@ -45,12 +48,12 @@ type QueryRule struct {
 	By    string
 	Until time.Time
 	User  string // the account whose statements it matches
-	// Digest and Delays are read from ProxySQL. Digest is the first, if there are several.
-	Digest string
-	Delays bool
-	// Diverts is true if it holds the statement back only outside transactions, until the client times out.
+	// Digest is the first that it matches, and Text is the statement of that.
+	Digest, Text string
+	// Diverts is true if it holds the statement back only outside transactions. Otherwise it rolls the transaction back.
 	Diverts bool
-	Text    string // of that digest; empty if ProxySQL has forgotten it
+	// Wait is the site's own mysql-connect_timeout_server_max, if the rule has shortened that.
+	Wait time.Duration
 }
 
 // Same reports whether two are the rules of one run.

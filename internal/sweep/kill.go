@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +17,15 @@ import (
 // Errors that KILL can return.
 const errNoThread, errNoQuery = 1094, 1957
 
+// attempts are by thread ID.
+type attempts map[uint64]*attempt
+
 // attempt is what a single kill has done to one connection.
 type attempt struct {
 	row    model.Process // as it was read before the last KILL
 	at     time.Time     // just before that KILL
 	sent   []string
+	closes bool  // the last was a KILL CONNECTION
 	hits   int   // KILLs that the server has accepted
 	misses int   // KILLs that came too late
 	err    error // why the server has refused the last one, or why its answer is missing
@@ -51,14 +56,11 @@ func (w *sweeper) canKillAtOnce(victims []*thread) bool {
 	if w.session.Server.Flavour != model.FlavourMariaDB || w.ordersKills() {
 		return false
 	}
-	return len(victims) > 1 || slices.ContainsFunc(victims, w.needsProof)
+	return len(victims) > 1 || slices.ContainsFunc(victims, needsProof)
 }
 
-// needsProof reports whether a connection is ended for the statement that it runs, and so only while that still runs.
-// Its client may have gone on, and would then be told nothing of a commit.
-func (w *sweeper) needsProof(t *thread) bool {
-	return w.job.closes(t) && !w.job.Closes && t.Active() && t.QueryID.Known && !t.restless
-}
+// needsProof reports whether the server itself can check that a statement still runs, just before it closes.
+func needsProof(t *thread) bool { return t.ending == whileRunning && t.QueryID.Known && !t.restless }
 
 // recheck is a second reading of the next victims. The server lists all its threads even to find one, so among
 // thousands a reading for each KILL takes minutes. One reading therefore serves for as long as it took, which at most
@@ -90,10 +92,13 @@ func (w *sweeper) isStillHit(ctx context.Context, victims []*thread, again *rech
 		return false, nil
 	}
 	now := &again.threads[at]
-	now.written, now.inTransaction, now.call = t.written, t.inTransaction, t.call
-	// The selector alone decides on a picked thread, and a restless one has no query ID to compare.
-	unchanged := w.picked || t.restless || now.Continues(t.Process)
-	return unchanged && w.job.hits(again.reading, now), nil
+	now.examined = t.examined
+	// The policy alone decides on a picked thread, and a restless one has no query ID to compare.
+	if unchanged := w.picked || t.restless || now.Continues(t.Process); !unchanged || !w.policy.covers(again.reading, now) {
+		return false, nil
+	}
+	_, why := w.policy.decide(again.reading, now)
+	return why == none, nil
 }
 
 // What has become of a KILL in a block.
@@ -105,22 +110,22 @@ const fateMissed, fateHit, fateRefused = '0', '1', '2'
 func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) (refused []*thread, err error) {
 	var fates string
 	began := w.options.Clock()
-	err = w.session.Each(ctx, w.block(victims), 1, func(r ask.Row) { fates = strings.Clone(r.Raw(0)) })
+	err = w.session.Each(ctx, block(victims), 1, func(r ask.Row) { fates = strings.Clone(r.Raw(0)) })
 	if err != nil && !ask.Broken(err) {
 		return victims, nil
 	}
 	for i, t := range victims {
 		switch {
 		case err != nil:
-			w.noteKill(t, w.statement(t), began, err, out)
+			w.noteKill(t, statement(t), began, err, out)
 		case i >= len(fates):
 			out.unfinished = true
 		case fates[i] == fateRefused:
 			refused = append(refused, t)
 		case fates[i] == fateMissed:
-			w.noteKill(t, w.statement(t), began, errMissed, out)
+			w.noteKill(t, statement(t), began, errMissed, out)
 		default:
-			w.noteKill(t, w.statement(t), began, nil, out)
+			w.noteKill(t, statement(t), began, nil, out)
 		}
 	}
 	return refused, err
@@ -128,22 +133,24 @@ func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) 
 
 // block returns one statement that kills the victims, and answers with the fate of each. A KILL CONNECTION cannot name
 // a query ID, and the server ignores it right after a KILL QUERY. So the block reads the list itself, and has less
-// time.
-func (w *sweeper) block(victims []*thread) string {
+// time. It compares the state too, since a write may have begun to commit.
+func block(victims []*thread) string {
 	var sql strings.Builder
 	seconds, running := 0.5, "''"
-	if slices.ContainsFunc(victims, w.needsProof) {
-		seconds, running = 0.1, "(SELECT GROUP_CONCAT(QUERY_ID) FROM information_schema.PROCESSLIST WHERE COMMAND <> 'Sleep')"
+	if slices.ContainsFunc(victims, needsProof) {
+		seconds = 0.1
+		running = "(SELECT GROUP_CONCAT(QUERY_ID, '/', CRC32(IFNULL(STATE, ''))) " +
+			"FROM information_schema.PROCESSLIST WHERE COMMAND <> 'Sleep')"
 	}
 	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE fate INT; DECLARE fates TEXT DEFAULT ''; "+
 		"DECLARE running LONGTEXT DEFAULT %s; DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL %.1f SECOND; "+
 		"DECLARE CONTINUE HANDLER FOR %d, %d SET fate = %c; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET fate = %c; "+
 		"kills: BEGIN ", running, seconds, errNoThread, errNoQuery, fateMissed, fateRefused)
 	for _, t := range victims {
-		kill := w.statement(t)
-		if w.needsProof(t) {
-			const ifRunning = "IF FIND_IN_SET(%d, running) THEN %s; ELSE SET fate = %c; END IF"
-			kill = fmt.Sprintf(ifRunning, t.QueryID.V, kill, fateMissed)
+		kill := statement(t)
+		if needsProof(t) {
+			const ifRunning = "IF FIND_IN_SET('%d/%d', running) THEN %s; ELSE SET fate = %c; END IF"
+			kill = fmt.Sprintf(ifRunning, t.QueryID.V, crc32.ChecksumIEEE([]byte(t.State)), kill, fateMissed)
 		}
 		const step = "SET fate = %c; %s; SET fates = CONCAT(fates, fate); IF SYSDATE(6) > due THEN LEAVE kills; END IF; "
 		fmt.Fprintf(&sql, step, fateHit, kill)
@@ -155,21 +162,21 @@ func (w *sweeper) block(victims []*thread) string {
 // statement for ever.
 func (w *sweeper) killOne(ctx context.Context, victims []*thread, again *recheck, out *pass) error {
 	t := victims[0]
-	if w.job.stopped.Load() {
+	if w.stopped.Load() {
 		return nil
 	}
-	if w.job.closes(t) || !t.QueryID.Known {
+	if t.ending != byQuery || !t.QueryID.Known {
 		if hit, err := w.isStillHit(ctx, victims, again); !hit {
 			return err
 		}
 	}
 	began := w.options.Clock()
-	err := w.session.Exec(ctx, w.statement(t))
+	err := w.session.Exec(ctx, statement(t))
 	if ask.IsServerError(err, errNoThread, errNoQuery) {
-		w.noteKill(t, w.statement(t), began, errMissed, out)
+		w.noteKill(t, statement(t), began, errMissed, out)
 		return nil
 	}
-	w.noteKill(t, w.statement(t), began, err, out)
+	w.noteKill(t, statement(t), began, err, out)
 	return err
 }
 
@@ -190,19 +197,15 @@ func (w *sweeper) noteKill(t *thread, sql string, at time.Time, result error, ou
 			out.killed++
 		}
 	}
-	if !w.repeats() {
-		w.attempts[t.ID] = a
-	}
+	a.closes, w.attempts[t.ID] = t.ending != byQuery, a
 }
 
-func (w *sweeper) statement(t *thread) string {
+func statement(t *thread) string {
 	switch {
-	case w.job.closes(t):
+	case t.ending != byQuery:
 		return fmt.Sprint("KILL CONNECTION ", t.ID)
 	case t.QueryID.Known && !t.restless:
 		return fmt.Sprint("KILL QUERY ID ", t.QueryID.V)
 	}
 	return fmt.Sprint("KILL QUERY ", t.ID)
 }
-
-func (j *job) closes(t *thread) bool { return j.limit > 0 || j.needsClosing(t) }

@@ -66,7 +66,7 @@ type meter struct {
 
 // add weighs a pass by the time before it: on a full server, passes come in bursts, and the storm in between.
 func (m *meter) add(p *pass) {
-	gap := min(p.at.Sub(m.sum.at), patience).Seconds()
+	gap := min(p.at.Sub(m.sum.at), Patience).Seconds()
 	running := make(map[uint64]model.Process, len(p.copies))
 	for _, t := range p.copies {
 		if t.Idle() {

@@ -21,6 +21,7 @@ type observer struct {
 	// wanted is when the plan was last on screen. confirmed is true from the start of its run.
 	wanted               time.Time
 	observing, confirmed bool
+	measuring            *crew // the latest, which alone feeds the meters
 }
 
 // KeepObserving says that the plan is still on screen. If it returns true, the caller has to run Observe.
@@ -34,8 +35,7 @@ func (v *Survey) KeepObserving() bool {
 
 // Observe measures the service before the step, until the plan is confirmed or has left the screen. It changes nothing.
 func (v *Survey) Observe(ctx context.Context, r *actions.Runner) {
-	j := &job{Survey: v}
-	j.sweepAll(ctx, r, func() bool {
+	(&crew{Survey: v}).work(ctx, r, func() bool {
 		v.mutex.Lock()
 		defer v.mutex.Unlock()
 		v.observing = !v.confirmed && time.Since(v.wanted) < actions.MaxAge(r.Latest())
@@ -82,7 +82,7 @@ func (v *Survey) meterOf(node string) *meter {
 
 // serviceSince sums the nodes. It is known only if all that answer were measured.
 func (v *Survey) serviceSince(s *model.Snapshot, since time.Time) (all Service) {
-	for _, n := range v.nodes(s) {
+	for _, n := range v.NodesIn(s) {
 		if reachable(n) && !v.meterOf(n.ID).addTo(&all, since) {
 			return Service{}
 		}
@@ -95,11 +95,11 @@ func (v *Survey) serviceSince(s *model.Snapshot, since time.Time) (all Service) 
 	return all
 }
 
-// measureBefore ends the measure of the service before a step. If the person has confirmed sooner than that takes, the
+// MeasureBefore ends the measure of the service before a step. If the person has confirmed sooner than that takes, the
 // step waits a moment, except for a single kill by a filter.
-func (j *job) measureBefore(ctx context.Context, r *actions.Runner) {
+func (j *Job) MeasureBefore(ctx context.Context, r *actions.Runner) {
 	due, atOnce := time.Now().Add(2*leastMeasured), j.Filter != nil && j.Lasts == 0
-	(&job{Survey: j.Survey}).sweepAll(ctx, r, func() bool {
+	(&crew{Survey: j.Survey}).work(ctx, r, func() bool {
 		j.mutex.Lock()
 		defer j.mutex.Unlock()
 		if !j.confirmed && !j.before.Known {

@@ -1,85 +1,24 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/prose"
-	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Sighting is a thread as it was seen at one time.
-type Sighting struct {
-	Row *model.Process
-	At  time.Time // a moment just before the list was read
-}
-
-// SameConnection reports whether a newer row shows that connection. No server reuses an ID that is in use, and MariaDB
-// and MySQL reuse one only after their 32-bit counter wraps. So it is the same connection if its current command
-// started before it was seen, or if account and port match. Both tests are needed: inside a SQL SECURITY DEFINER
-// procedure the row shows the definer instead of the client. read is when the newer row arrived.
-func (s Sighting) SameConnection(now *model.Process, read time.Time) bool {
-	sameClient := now.User == s.Row.User && now.Host == s.Row.Host
-	return now.ID == s.Row.ID && (sameClient || s.wasRunning(now, read))
-}
-
-// wasRunning reports whether the thread's current command started before it was seen. Only MariaDB, recognised by its
-// query IDs, reports times precise enough for this.
-func (s Sighting) wasRunning(now *model.Process, read time.Time) bool {
-	return now.QueryID.Known && now.Time >= read.Sub(s.At)
-}
-
-// SameStatement reports whether a newer row shows that statement: it has the same query ID, or started before it was
-// seen. MariaDB gives each step of a stored routine its own query ID, while the time stays that of the client's
-// statement. Where times are in whole seconds, the text must match too.
-func (s Sighting) SameStatement(now *model.Process, read time.Time) bool {
-	switch {
-	case !now.Active() || !s.Row.Active() || !s.SameConnection(now, read):
-		return false
-	case now.QueryID.Known:
-		return now.QueryID == s.Row.QueryID || s.wasRunning(now, read)
-	}
-	return now.Time+time.Second >= read.Sub(s.At) && now.Continues(s.Row)
-}
-
-// isRestless reports whether that statement goes on under another query ID.
-func (s Sighting) isRestless(now *model.Process, read time.Time) bool {
-	return now.QueryID != s.Row.QueryID && s.SameStatement(now, read)
-}
-
-// Forgot reports whether a routine has gone on to its next step, although the server accepted a KILL QUERY at that
-// time. MariaDB loses a KILL that arrives just as a step ends.
-func (s Sighting) Forgot(now *model.Process, read time.Time) bool {
-	return read.Sub(s.At) >= time.Second && s.isRestless(now, read) && !commit.Begun(now)
-}
-
-// MostHits bounds the KILLs that one statement may forget.
-const MostHits = 4
-
-// Mismatch returns why a newer row no longer shows what was picked, or nil. The text is a draft; see package mark.
-func (s Sighting) Mismatch(now *model.Process, read time.Time, closes bool) *actions.Refusal {
-	switch {
-	case !s.SameConnection(now, read):
-		return actions.NewRefusal("other-session",
-			"the id belongs to another session now: "+mark.Client(now)+", not "+mark.Client(s.Row))
-	case closes:
-		return nil
-	case !now.Active():
-		return actions.NewRefusal("idle", "its statement has ended, and the session is idle")
-	case !s.SameStatement(now, read):
-		return actions.NewRefusal("other-statement", "its statement has ended, and the session is running another one")
-	}
-	return nil
-}
-
-// Pick is a thread that a person has chosen, and what has become of its kill.
+// Pick is a thread that a person or a watch rule has chosen, and what has become of its kill.
 type Pick struct {
 	Sighting
 	// Outcome has the stage Waiting until the thread is hit or left alone. Gone is true if it had ended by itself.
@@ -89,6 +28,9 @@ type Pick struct {
 	Hit Sighting
 	// Alone is true for a statement that is known to run outside the total order.
 	Alone bool
+	// Guarded is true unless a person has chosen the KILL for this very thread; see safeEnding. Closed is true if the
+	// last KILL was one of its connection.
+	Guarded, Closed bool
 }
 
 // Protected is threads.Protected, but lets a schema change be cancelled while it runs alone and waits for its table.
@@ -99,23 +41,68 @@ func (p *Pick) Protected(now *model.Process, on *model.Sample) string {
 	return threads.Protected(now, on)
 }
 
+// Picks are some threads of one node.
+type Picks struct {
+	Threads []*Pick
+	// Closes asks to end their connections, whatever they run by then.
+	Closes bool
+	// Rule, if set, is the watch rule that they must still match.
+	Rule *terms.Filter
+}
+
+// picked is the policy for Picks.
+type picked struct {
+	Picks
+	once
+	open map[uint64]*Pick // those without an outcome
+}
+
+func (all *picked) covers(read *reading, t *thread) bool {
+	pick := all.open[t.ID]
+	return pick != nil && pick.Mismatch(t.Process, read.answered, all.Closes) == nil && all.matchesRule(t)
+}
+
+func (all *picked) matchesRule(t *thread) bool {
+	return all.Rule == nil || (all.Rule.Match(&t.Thread) && all.Rule.Certain(&t.Thread))
+}
+
+func (all *picked) decide(_ *reading, t *thread) (ending, reason) {
+	switch pick := all.open[t.ID]; {
+	case pick.Protected(t.Process, t.Node.Sample) != "":
+		return leftAlone, protected
+	case pick.Guarded && all.Closes && t.call != culprit.NoSign:
+		return leftAlone, inCall
+	case all.Closes:
+		return byConnection, none
+	case pick.Guarded:
+		return safeEnding(t)
+	}
+	return byQuery, none
+}
+
+// order has the newest connections first. They tend to be at the end of a queue, where nobody moves up when they leave.
+func (all *picked) order(_ *reading, _, victims []*thread) []*thread {
+	slices.SortFunc(victims, func(a, b *thread) int { return cmp.Compare(b.ID, a.ID) })
+	return victims
+}
+
 // KillPicked kills some threads of one node, each if it still is what was picked. It sets the Outcome of all, unless
 // the run is cancelled. The node must be the one that they were picked from.
-func KillPicked(ctx context.Context, r *actions.Run, n *model.Node, picks []*Pick, closes bool) {
+func KillPicked(ctx context.Context, r *actions.Run, n *model.Node, picks Picks) {
 	const mostRounds = 5 // in a row without an outcome
-	open := make(map[uint64]*Pick, len(picks))
-	for _, p := range picks {
-		p.Outcome, p.Gone, open[p.Row.ID] = actions.Outcome{}, false, p
+	all := &picked{Picks: picks, open: make(map[uint64]*Pick, len(picks.Threads))}
+	for _, p := range picks.Threads {
+		p.Outcome, p.Gone, all.open[p.Row.ID] = actions.Outcome{}, false, p
 	}
-	j := &job{Survey: &Survey{Selector: Selector{Closes: closes, picks: open}}, runs: true}
-	w := j.newSweeper(r.Runner)
-	w.node = n
+	from := reader{options: &r.Runner.Options, node: n, picked: true, typed: picks.Rule != nil}
+	w := newSweeper(from, all, new(atomic.Bool))
 	defer w.close()
-	for fruitless := 0; len(open) > 0 && !isStopping(r); fruitless++ {
-		before := len(open)
-		p, err := w.pass(ctx)
-		w.settlePicks(ctx, &p, err, fruitless >= mostRounds)
-		if len(open) < before {
+	for fruitless := 0; len(all.open) > 0 && !isStopping(r); fruitless++ {
+		var last pass
+		before := len(all.open)
+		err := all.pass(ctx, w, &last)
+		all.settle(ctx, w, &last, err, fruitless >= mostRounds)
+		if len(all.open) < before {
 			fruitless = 0
 		} else {
 			time.Sleep(passInterval / 2)
@@ -124,6 +111,18 @@ func KillPicked(ctx context.Context, r *actions.Run, n *model.Node, picks []*Pic
 			w.close()
 		}
 	}
+}
+
+func (all *picked) pass(ctx context.Context, w *sweeper, out *pass) error {
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	if err := w.connect(ctx); err != nil {
+		return err
+	}
+	if err := w.look(ctx, out, slices.Collect(maps.Keys(all.open))...); err != nil {
+		return err
+	}
+	return w.killDue(ctx, out, slices.ContainsFunc(all.Threads, func(pick *Pick) bool { return pick.Guarded }))
 }
 
 func isStopping(r *actions.Run) bool {
@@ -135,14 +134,14 @@ func isStopping(r *actions.Run) bool {
 	}
 }
 
-func (w *sweeper) settlePicks(ctx context.Context, p *pass, err error, last bool) {
+func (all *picked) settle(ctx context.Context, w *sweeper, p *pass, err error, last bool) {
 	rows := map[uint64]*thread{}
 	for i := 0; p.read != nil && i < len(p.read.threads); i++ {
 		rows[p.read.threads[i].ID] = &p.read.threads[i]
 	}
 	denied := denials{session: w.session, name: w.node.Name}
-	for _, id := range slices.Collect(maps.Keys(w.job.picks)) {
-		pick, a := w.job.picks[id], w.attempts[id]
+	for _, id := range slices.Collect(maps.Keys(all.open)) {
+		pick, a := all.open[id], w.attempts[id]
 		switch {
 		case a != nil && a.hits > 0:
 			pick.settle(actions.Verifying, "The server accepted the command.")
@@ -153,21 +152,25 @@ func (w *sweeper) settlePicks(ctx context.Context, p *pass, err error, last bool
 		case p.read == nil: // a pass ends before its reading only with an error
 			pick.miss(actions.Wrong, "its row could not be read again: "+model.Printable(err.Error(), 300))
 		default:
-			w.settleUnhit(pick, p.read, rows[id], last)
+			all.settleUnhit(w, pick, p.read, rows[id], last)
 		}
 		if a != nil {
-			pick.Hit, pick.Outcome.Ran = Sighting{&a.row, a.at}, a.sent
+			pick.Hit, pick.Closed, pick.Outcome.Ran = Sighting{&a.row, a.at}, a.closes, a.sent
 		}
 		if pick.Outcome.Stage != actions.Waiting {
-			delete(w.job.picks, id)
+			delete(all.open, id)
 		}
 	}
 }
 
 // settleUnhit leaves a pick open if the next pass may still hit it. t is nil if the list lacks it.
-func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
+func (all *picked) settleUnhit(w *sweeper, pick *Pick, read *reading, t *thread, last bool) {
 	if t == nil && w.session != nil && !w.session.Server.CanSeeAll {
 		pick.miss(actions.Stopped, "it is not visible, since the account lacks PROCESS on "+w.node.Name)
+		return
+	}
+	if all.Rule != nil && (t == nil || !all.covers(read, t)) {
+		pick.miss(actions.Stopped, "it has ended, or no longer matches the rule")
 		return
 	}
 	if t == nil {
@@ -177,11 +180,11 @@ func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
 	}
 	// MariaDB can misreport a thread for an instant; see steady in package ask.
 	flickers := t.Command == "Busy" || (t.State == threads.Isolated && !threads.RunsDDL(t.Process))
-	mismatch := pick.Mismatch(t.Process, read.answered, w.job.Closes)
+	mismatch := pick.Mismatch(t.Process, read.answered, all.Closes)
 	protected := pick.Protected(t.Process, t.Node.Sample)
 	switch {
 	case flickers && !last:
-	case mismatch != nil && w.attempts[t.ID] != nil && !w.job.Closes:
+	case mismatch != nil && w.attempts[t.ID] != nil && !all.Closes:
 		pick.Gone = true
 		pick.settle(actions.Done, "The statement ended on its own.")
 	case mismatch != nil:
@@ -189,6 +192,8 @@ func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
 		pick.miss(actions.Stopped, mark.Plain(mismatch.Text))
 	case protected != "":
 		pick.settle(actions.Stopped, prose.Sentence("The thread was not killed: "+protected))
+	case t.spared != none:
+		pick.miss(actions.Stopped, "it is "+reasonTexts[t.spared])
 	case last:
 		pick.miss(actions.Wrong, "no KILL has reached it")
 	}

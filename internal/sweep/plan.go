@@ -16,47 +16,42 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
-	"github.com/galeratop/galeratop/threads"
 )
 
 // codeOrderedKills refuses repeated kills on a release that replicates each.
 const codeOrderedKills = "kill-in-total-order"
 
+// CodeInCall refuses any kill inside a CALL that a person has not chosen for that thread.
+const CodeInCall = "inside-procedure"
+
 func init() {
-	// No snapshot changes a selector: it is resolved on the servers.
-	same := func(_ *model.Snapshot, _ actions.Session, p *actions.Plan, _ int) *actions.Plan { return new(*p) }
 	actions.Register(
-		&actions.Action{ID: clue.StopStatement, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
-		&actions.Action{ID: clue.CloseIdle, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
-		&actions.Action{ID: clue.RefuseStatement, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
-		&actions.Action{ID: clue.RemoveQueryRule, Independent: true, Replan: replanRemoval, Execute: executeRemoval},
-		&actions.Action{ID: clue.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
-		&actions.Action{ID: clue.LiftLimit, Replan: replanLift, Execute: executeLift},
+		&actions.Action{ID: clue.StopStatement, Independent: true, Concurrent: true, Replan: Unchanged, Execute: execute},
+		&actions.Action{ID: clue.CloseIdle, Independent: true, Concurrent: true, Replan: Unchanged, Execute: execute},
 	)
 }
 
-// Plan returns the plan to kill what the selector covers, or to have ProxySQL hold it back.
+// Unchanged replans a Job. No snapshot changes a selector: it is resolved on the servers.
+func Unchanged(_ *model.Snapshot, _ actions.Session, p *actions.Plan, _ int) *actions.Plan {
+	return new(*p)
+}
+
+// Plan returns the plan to kill what the selector covers.
 func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
-	if order.Rule != NoRule {
-		return v.planRule(s, session, order)
-	}
-	p := v.newPlan(s, session, &job{Survey: v, Order: order})
-	p.Action, p.Title = clue.StopStatement, v.title()+" on "+v.nodeNames(s)
-	risk.Add(p, Dangers(v.nodes(s), v.Call, false)...)
-	if throughProxySQL := v.MayUseRule() || v.AwaitsDigest; throughProxySQL || (order.Lasts > 0 && !v.Idle) {
-		risk.Add(p, v.poolWarning(s)...)
-	}
+	p, kills := v.NewPlan(s, session), v.kills(order)
+	p.Action, p.Subject, p.Title = clue.StopStatement, kills, v.title()+" on "+v.NodeNames(s)
+	risk.Add(p, Dangers(v.NodesIn(s), culprit.NoSign, false)...)
 	if v.Idle {
 		p.Action = clue.CloseIdle
-		p.Steps = []actions.Step{v.step(s, "KILL CONNECTION for each that is idle for 5 s and has no transaction")}
+		p.Steps = []actions.Step{v.Step(s, "KILL CONNECTION for each that is idle for 5 s and has no transaction")}
 		v.addIdleEffects(p)
 	} else {
-		p.Steps = []actions.Step{v.step(s, "KILL for each copy of statement "+v.digest())}
+		p.Steps = []actions.Step{v.Step(s, "KILL for each copy of statement "+v.Digest())}
 		v.addKillEffects(s, p)
 	}
-	v.addOrder(s, p, order)
+	v.addOrder(s, p, kills)
 	if v.Origin.Session == 0 {
-		v.checkKills(s, p)
+		v.CheckKills(s, p)
 	}
 	if len(v.Nodes) == 0 {
 		p.Title, p.Steps = "Kill this statement", nil
@@ -80,15 +75,15 @@ func (v *Survey) title() string {
 }
 
 // MayBroaden reports whether Selector.Broad makes a difference.
-func (v *Survey) MayBroaden() bool { return v.Idle || v.mostAutocommit || v.mayDivert() }
+func (v *Survey) MayBroaden() bool { return v.Idle || v.MostAutocommit }
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {
-	return !slices.ContainsFunc(v.nodes(s), lookup.OrdersKills)
+	return !slices.ContainsFunc(v.NodesIn(s), lookup.OrdersKills)
 }
 
-func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
-	if order.Throttles {
+func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
+	if order.throttles {
 		p.Effects = append(p.Effects, "The oldest copy on each node runs on, so some clients are served.")
 	}
 	switch {
@@ -96,11 +91,13 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
 		const text = "the idle connections may have a transaction or a lock. Kill them in the Queries pane, " +
 			"which shows what that rolls back"
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, text))
+	case v.Call != culprit.NoSign && v.victims == 0:
+		const text = "it may run inside a stored procedure (%s), which a kill would end halfway. Find its index"
+		p.Reject(actions.NewRefusal(CodeInCall, fmt.Sprintf(text, v.Call)))
 	case order.Lasts > 0 && !v.MayRepeat(s):
 		p.Reject(actions.NewRefusal(codeOrderedKills, inOrder+". Kill once, and fix the statement or the application"))
 	case order.Lasts > 0:
-		const text = "The kills go on for %.0f minutes, or until you press Ctrl-E or quit. They pause if commits fall."
-		p.Effects = append(p.Effects, fmt.Sprintf(text, order.Lasts.Minutes()))
+		p.Effects = append(p.Effects, order.Duration())
 	case v.victims == 0 && !v.Idle:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
 	}
@@ -131,10 +128,10 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 func (v *Survey) addIdleEffects(p *actions.Plan) {
 	const text = "%d of the account's %s %s closed. A client that uses one again gets an error."
 	verb := phrase.Agree(v.victims, "is", "are")
-	risk.Add(p, fmt.Sprintf(text, v.victims, phrase.Count(v.connections, "connection"), verb))
-	risk.AddUnknown(p, idleUnknown)
+	risk.Add(p, fmt.Sprintf(text, v.victims, phrase.Count(v.Connections, "connection"), verb))
+	risk.AddUnknown(p, IdleUnknown)
 	parts, spared := v.sparedParts()
-	if rest := v.connections - v.victims - spared; rest > 0 {
+	if rest := v.Connections - v.victims - spared; rest > 0 {
 		parts, spared = append(parts, phrase.Number(rest, "is", "are")+" busy or from another host"), spared+rest
 	}
 	addSpared(p, parts, phrase.Number(spared, "connection stays", "connections stay")+" open")
@@ -167,15 +164,8 @@ func addSpared(p *actions.Plan, parts []string, lead string) {
 	}
 }
 
-// Adopt has Execute run the plan to kill a thread that a watch rule has found. The thread is killed only if it still
-// matches the rule.
-func Adopt(p *actions.Plan, rule Selector, found threads.ThreadKey) {
-	rule.Nodes = []string{found.Node}
-	p.Subject = &job{Survey: &Survey{Selector: rule, terms: rule.Filter, byRule: true}, only: found.Thread}
-	p.Steps = p.Steps[len(p.Steps)-1:] // the sweeper prepares its session itself
-}
-
-const idleUnknown = "An idle connection may have an unseen temporary table, GET_LOCK, LOCK TABLES or BEGIN, " +
+// IdleUnknown is what cannot be known when an idle connection is closed.
+const IdleUnknown = "An idle connection may have an unseen temporary table, GET_LOCK, LOCK TABLES or BEGIN, " +
 	"or be used again just before its KILL."
 
 // NoQueryIDs is what cannot be known of a KILL QUERY on a node that LacksQueryIDs.
@@ -196,34 +186,22 @@ func (v *Survey) whyNoVictim() string {
 }
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
-	killed := phrase.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.busy(s))
-	if v.closed > 0 && !v.sparesTransactions() {
-		const text = "%s. %d of them %s the connection, to roll back a transaction that has written. " +
-			"Any other gets error 1317."
-		risk.Add(p, fmt.Sprintf(text, killed, v.closed, phrase.Agree(v.closed, "loses", "lose")))
-	} else {
-		risk.Add(p, killed+", with error 1317.")
-	}
-	switch {
-	case v.sparesTransactions():
+	killed := phrase.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
+	risk.Add(p, killed+". "+EndingOn(v.NodesIn(s)))
+	if v.sparesTransactions() {
 		p.Effects = append(p.Effects, "A copy inside a transaction may be other work, so only + kills it.")
-	case v.Call == culprit.NoSign:
-		v.addRollback(p)
-		if v.closed == 0 {
-			p.Effects = append(p.Effects, "A transaction stays open, unless it has written and now reads.")
-		}
-	}
-	if slices.ContainsFunc(v.nodes(s), func(n *model.Node) bool { return n.Status().RowLockWaits.V > 0 }) {
-		risk.Add(p, "A copy that waits for a row may get error 1213 and lose its transaction.")
+	} else {
+		v.AddRollback(p)
 	}
 	parts, spared := v.sparedParts()
 	addSpared(p, parts, phrase.Number(spared, "more copy is", "more copies are")+" left alone")
-	if slices.ContainsFunc(v.nodes(s), LacksQueryIDs) {
-		p.Unknowns = append(p.Unknowns, NoQueryIDs)
+	if v.Writes {
+		p.Unknowns = append(p.Unknowns, InDoubt)
 	}
 }
 
-func (v *Survey) addRollback(p *actions.Plan) {
+// AddRollback says what the kills would roll back.
+func (v *Survey) AddRollback(p *actions.Plan) {
 	spared := " A transaction of over " + phrase.Int(v.mostRows()) + " rows is spared."
 	switch {
 	case v.price.unknown:
@@ -235,10 +213,11 @@ func (v *Survey) addRollback(p *actions.Plan) {
 	}
 }
 
-func (v *Survey) newPlan(s *model.Snapshot, session actions.Session, j *job) *actions.Plan {
-	p := blankPlan(s, session, cmp.Or(v.Nodes...))
-	p.Subject, p.Verify = j, "The service that the clients get is measured before and after."
-	if nodes := v.nodes(s); p.Level == actions.LevelNode && len(nodes) == 1 {
+// NewPlan begins the plan of a Job.
+func (v *Survey) NewPlan(s *model.Snapshot, session actions.Session) *actions.Plan {
+	p := BlankPlan(s, session, cmp.Or(v.Nodes...))
+	p.Verify = "The service that the clients get is measured before and after."
+	if nodes := v.NodesIn(s); p.Level == actions.LevelNode && len(nodes) == 1 {
 		p.Word = actions.ConfirmName(s, nodes[0])
 	}
 	if err := errors.Join(v.unread...); err != nil {
@@ -254,7 +233,8 @@ func (v *Survey) newPlan(s *model.Snapshot, session actions.Session, j *job) *ac
 	return p
 }
 
-func blankPlan(s *model.Snapshot, session actions.Session, node string) *actions.Plan {
+// BlankPlan begins a plan that is confirmed by the name of the cluster, or of a node without one.
+func BlankPlan(s *model.Snapshot, session actions.Session, node string) *actions.Plan {
 	name := cmp.Or(session.Cluster, s.Cluster)
 	p := &actions.Plan{Cluster: name, Word: name, Level: session.Raise(actions.LevelNode), Tick: s.Tick, Session: session}
 	if n := s.Node(node); name == "" && n != nil { // a server without Galera has no cluster name
@@ -266,14 +246,14 @@ func blankPlan(s *model.Snapshot, session actions.Session, node string) *actions
 	return p
 }
 
-// step is one for all nodes, since they are swept at the same time.
-func (v *Survey) step(s *model.Snapshot, text string) actions.Step {
-	return actions.Step{Node: cmp.Or(v.Nodes...), Name: v.nodeNames(s), Text: text}
+// Step is one for all nodes, since they are swept at the same time.
+func (v *Survey) Step(s *model.Snapshot, text string) actions.Step {
+	return actions.Step{Node: cmp.Or(v.Nodes...), Name: v.NodeNames(s), Text: text}
 }
 
-// checkKills adds what the account needs for the threads of another one.
-func (v *Survey) checkKills(s *model.Snapshot, p *actions.Plan, more ...actions.Step) {
-	for _, n := range v.busy(s) {
+// CheckKills adds what the account needs for the threads of another one.
+func (v *Survey) CheckKills(s *model.Snapshot, p *actions.Plan, more ...actions.Step) {
+	for _, n := range v.Busy(s) {
 		if v.foreign || (v.Filter == nil && n.Sample.Server.User != v.User) {
 			more = append(more, actions.Step{Node: n.ID, Text: "KILL QUERY"})
 		}
@@ -281,8 +261,9 @@ func (v *Survey) checkKills(s *model.Snapshot, p *actions.Plan, more ...actions.
 	permit.Check(p, s, more)
 }
 
-func (s *Selector) nodeNames(in *model.Snapshot) string {
-	nodes := s.nodes(in)
+// NodeNames names the nodes of NodesIn.
+func (s *Selector) NodeNames(in *model.Snapshot) string {
+	nodes := s.NodesIn(in)
 	if len(nodes) > 1 && slices.Equal(nodes, in.Members().Nodes) {
 		return "all nodes"
 	}

@@ -25,8 +25,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// patience bounds one pass over a node, which may be slow, far away and full.
-const patience = time.Minute
+// Patience bounds one pass over a node, which may be slow, far away and full.
+const Patience = time.Minute
 
 // innoDBCache is for how long nobody must have read INNODB_TRX, or InnoDB answers with the same list again.
 const innoDBCache = 100 * time.Millisecond
@@ -36,14 +36,24 @@ type thread struct {
 	threads.Thread
 	form   string      // "" if the statement was not read to its end
 	origin clue.Origin // set for an idle connection that comes through a balancer
-	// written is the rows that its transaction has changed, and inTransaction whether that goes beyond the statement.
-	written       model.Num
-	inTransaction model.Flag
-	call          culprit.Sign
+	examined
 	// restless is true if its statement keeps taking new query IDs, as one does that calls a stored function.
 	restless bool
-	// movedOn is true if written is that of a later statement. Behind a proxy, that can be another client's.
-	movedOn bool
+	// ending and spared are what a policy has decided.
+	ending ending
+	spared reason
+}
+
+// examined is what the row of a statement does not show.
+type examined struct {
+	// written is the rows that its transaction has changed, and inTransaction whether that seems to go beyond the
+	// statement.
+	written       model.Num
+	inTransaction model.Flag
+	// autocommit is true if it is proved to be a SELECT outside any transaction. unsorted is true if it is too new for
+	// that proof.
+	autocommit, unsorted bool
+	call                 culprit.Sign
 }
 
 // reads reports whether the statement is a SELECT.
@@ -70,6 +80,8 @@ type reader struct {
 	procedures   *clue.Procedures
 	// Those three were last asked for at these times.
 	transactionsAt, originsAt, proceduresAt time.Time
+	// InnoDB's list of transactions was last read at listRead, and is not older than listMade.
+	listRead, listMade time.Time
 }
 
 var errOwnThreadsOnly = errors.New("the account lacks PROCESS")
@@ -114,7 +126,7 @@ func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
 		where += " AND COMMAND <> 'Sleep'"
 	}
 	out, limit := &reading{asked: r.options.Clock()}, textLimit(r.node)
-	if r.picked {
+	if r.picked && !r.typed {
 		limit = ask.QueryLimit + 1
 	}
 	sql := fmt.Sprintf("SELECT ID, %s, USER, HOST, DB, COMMAND, %s, STATE, LEFT(INFO, %d) AS INFO"+
@@ -190,7 +202,9 @@ func (r *reader) readTransactions(ctx context.Context) error {
 		return nil
 	}
 	sample := model.Sample{Server: r.session.Server}
-	err := r.session.AskAll(ctx, ask.Transactions, &sample, ask.Transactions.Cadence.Rows)
+	err := r.readList(func() error {
+		return r.session.AskAll(ctx, ask.Transactions, &sample, ask.Transactions.Cadence.Rows)
+	})
 	if ask.Broken(err) {
 		return err
 	}
@@ -219,8 +233,6 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 		t := &read.threads[i]
 		trx, listed := open[t.ID]
 		t.written = model.Num{V: trx.Modified, Known: listed || !status.Partial}
-		// A stored function changes the query ID too, so that counts only for a short statement.
-		t.movedOn = listed && t.QueryID.Known && trx.QueryID != t.QueryID.V && t.Time < time.Second
 		switch {
 		case t.written.V > 0 && t.reads():
 			t.inTransaction = model.On
@@ -231,22 +243,38 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 	return bytes, nil
 }
 
-// readAutocommit tells the SELECTs in autocommit from those after BEGIN, where readWritten could not. One that began
-// after InnoDB made its list stays unknown.
+// readList notes the age of INNODB_TRX at a reading. If ours have paused for long enough, InnoDB makes the list anew,
+// or has just done so for another reader.
+func (r *reader) readList(read func() error) error {
+	asked := r.options.Clock()
+	err := read()
+	if err == nil && asked.Sub(r.listRead) > innoDBCache {
+		r.listMade = asked.Add(-innoDBCache)
+	}
+	r.listRead = r.options.Clock()
+	return err
+}
+
+// readAutocommit tells the SELECTs in autocommit from those after BEGIN. A row that is older than a statement may be
+// that of the connection's last one, and proves nothing.
 func (r *reader) readAutocommit(ctx context.Context, read *reading) error {
 	const sql = "SELECT trx_mysql_thread_id, trx_autocommit_non_locking FROM information_schema.INNODB_TRX" +
 		" WHERE trx_query IS NOT NULL"
 	inTransaction := map[uint64]model.Flag{}
-	err := r.session.Each(ctx, sql, 2, func(row ask.Row) {
-		id := uint64(row.Num(0).V)
-		inTransaction[id] = model.On
-		if row.Num(1).V == 1 {
-			inTransaction[id] = model.Off
-		}
+	err := r.readList(func() error {
+		return r.session.Each(ctx, sql, 2, func(row ask.Row) {
+			id := uint64(row.Num(0).V)
+			inTransaction[id] = model.On
+			if row.Num(1).V == 1 {
+				inTransaction[id] = model.Off
+			}
+		})
 	})
 	for i := range read.threads {
 		t := &read.threads[i]
 		t.inTransaction = cmp.Or(t.inTransaction, inTransaction[t.ID])
+		t.unsorted = err == nil && read.answered.Add(-t.Time).After(r.listMade)
+		t.autocommit = !t.unsorted && inTransaction[t.ID] == model.Off && t.written.V == 0
 		if errors.Is(err, cost.ErrRefused) && t.written == model.N(0) { // beside a long queue, only writes show one
 			t.inTransaction = model.Off
 		}

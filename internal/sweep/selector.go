@@ -1,8 +1,9 @@
 // Package sweep is the one executor of kills. Its selector is a statement, the idle connections of a host, a filter, or
 // threads that a person has picked. Each pass reads the process list anew, and kills what the selector covers then.
-// It measures the service of the other clients, and can also limit the connections of an account.
+// safeEnding decides how a statement is ended.
 //
-// Look makes a Survey, which has the plans. StatusOf tells how a run of one goes. KillPicked serves actions/kill.
+// Look makes a Survey, which has the plans of kills. A Job measures the service of the other clients during any step
+// against a survey's load, and StatusOf tells how that goes. KillPicked serves actions/kill.
 package sweep
 
 import (
@@ -24,8 +25,6 @@ import (
 // Selector says which threads may be killed. Unless a person has typed a Filter, one is built from the other fields.
 type Selector struct {
 	Filter *terms.Filter
-	// Closes ends the connection of whatever the Filter matches, also an idle one with a transaction.
-	Closes bool
 
 	User  string
 	Form  string // the normal form of a whole statement
@@ -35,8 +34,6 @@ type Selector struct {
 
 	// Broad also takes what is spared at first: the copies inside a transaction, or the idle connections of all hosts.
 	Broad bool
-	// picks, by thread ID, take the place of all other fields but Closes.
-	picks map[uint64]*Pick
 
 	// Nodes are the IDs of those on which the load was seen. One member stands for its whole cluster.
 	Nodes []string
@@ -44,8 +41,8 @@ type Selector struct {
 	Together bool
 }
 
-// leastSlow spares the lookups by key among the SELECTs on a table.
-const leastSlow = 20 * time.Millisecond
+// LeastSlow spares the lookups by key among the SELECTs on a table.
+const LeastSlow = 20 * time.Millisecond
 
 // expression returns the selector in the filter language.
 func (s *Selector) expression() string {
@@ -82,8 +79,8 @@ func (s *Selector) Includes(hint *Selector) bool {
 	return hint.Table == "" && rule.SameForm(s.Form, hint.Form)
 }
 
-// digest stands for the selector in the audit log, which has no text of clients.
-func (s *Selector) digest() string {
+// Digest stands for the selector in the audit log, which has no text of clients.
+func (s *Selector) Digest() string {
 	text := s.expression()
 	if s.Filter == nil && s.Table == "" {
 		text = s.Form
@@ -91,17 +88,17 @@ func (s *Selector) digest() string {
 	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(text)))
 }
 
-// nodes returns where the selector applies now. A storm follows its balancer to any member.
-func (s *Selector) nodes(in *model.Snapshot) []*model.Node {
+// NodesIn returns where the selector applies now. A storm follows its balancer to any member.
+func (s *Selector) NodesIn(in *model.Snapshot) []*model.Node {
 	members := in.Members()
 	isMember := func(n *model.Node) bool { return !n.WithoutGalera() && members.Node(n.ID) != nil }
-	wholeCluster := slices.ContainsFunc(s.busy(in), isMember)
+	wholeCluster := slices.ContainsFunc(s.Busy(in), isMember)
 	return lookup.Where(in.Nodes, func(n *model.Node) bool {
 		return n.Sample != nil && (slices.Contains(s.Nodes, n.ID) || (wholeCluster && isMember(n)))
 	})
 }
 
-// busy returns the nodes on which the load was seen.
-func (s *Selector) busy(in *model.Snapshot) []*model.Node {
+// Busy returns the nodes on which the load was seen.
+func (s *Selector) Busy(in *model.Snapshot) []*model.Node {
 	return lookup.Where(in.Nodes, func(n *model.Node) bool { return n.Sample != nil && slices.Contains(s.Nodes, n.ID) })
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -37,48 +36,27 @@ type Survey struct {
 	Origin clue.Origin
 	// Recurs is true if the copies are young, so that new ones would take their place.
 	Recurs bool
-	// Call is set if the copies show a sign of running inside a CALL. No verdict may then propose their kill.
+	// Call is set if most copies show a sign of running inside a CALL.
 	Call culprit.Sign
-	// Digests are what a query rule would match. There are none if the statement does not come through a configured
-	// ProxySQL, or has never ended. Obstacles says, by the name of each, why it cannot take a rule; nil if it can.
-	Digests   []balancer.Digest
-	Obstacles map[string]error
-	standby   []string // the ProxySQLs that have not seen the statement
-	// AwaitsDigest is true if it comes through ProxySQL, and no copy has ended yet. A single kill makes the digest.
-	AwaitsDigest bool
-	// Accounts have the name of the user. They are read only if the hint has one.
-	Accounts []Account
+	// Writes is true if a copy is no SELECT, or most are inside a CALL. The statement may then commit by itself.
+	Writes bool
+	// MostAutocommit is true if most copies are SELECTs outside a transaction.
+	MostAutocommit bool
+	// Clients has the host and port of each copy, as the server shows them.
+	Clients []string
+	// Connections counts those of the account, and Cores those of the smallest node; 0 if unknown.
+	Connections, Cores int
 
-	terms    *terms.Filter
-	byRule   bool
-	definers []string
+	terms *terms.Filter
 	// unread says why nodes were not read, and originsErr why a balancer was not.
 	unread     []error
 	originsErr error
 
-	victims     int // the threads that can be killed
-	closed      int // of those, that lose their connection
-	spared      [reasons]int
-	connections int // of the account
-	price       price
-	routine     bool // User may only be the definer of what others call
-	// mostAutocommit is true if most copies run outside a transaction.
-	mostAutocommit bool
-	globalLimit    int64 // the lowest max_user_connections of any node; 0 for none
-	foreign        bool  // a victim has another account than ours
-	cores          int   // the fewest of any node; 0 if unknown
-
-	// interruptsWrites is true if a copy was seen inside a transaction that had written before.
-	interruptsWrites bool
-	// mostInTransactions is true if most copies are SELECTs inside a transaction. A server does not show whether a
-	// write or a CALL is in one.
-	mostInTransactions bool
-	// hasTransactions is true if the account sends transactions through ProxySQL, with or without the statement.
-	hasTransactions bool
-	proxyUser       string   // with which its clients log in to ProxySQL
-	sessions        []uint64 // of the victims at a ProxySQL
-	prepared        bool     // some of them send it as a prepared statement
-	looked          time.Time
+	victims  int // the threads that can be killed
+	spared   [reasons]int
+	price    price
+	foreign  bool     // a victim has another account than ours
+	sessions []uint64 // of the victims at a ProxySQL
 
 	observer
 }
@@ -86,36 +64,33 @@ type Survey struct {
 // visit is what one node has told.
 type visit struct {
 	reader
-	reading  *reading
-	accounts []Account
-	definers []string
-	// globalLimit is its max_user_connections.
-	globalLimit int64
+	reading *reading
 	// err is why the node was not read, and originsErr why a balancer was not.
 	err, originsErr error
 }
 
+// Reader reads more from a node, on the connection of a survey. All nodes are read at the same time.
+type Reader func(context.Context, *ask.Session) error
+
 // Look reads the nodes of a hint, and completes it to the selector that covers the most threads. The hint's Form may
 // be cut or empty, and its User empty.
-func Look(ctx context.Context, r *actions.Runner, hint Selector) *Survey {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func Look(ctx context.Context, r *actions.Runner, hint Selector, more ...Reader) *Survey {
+	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	var visits []*visit
 	var all safe.Group
-	for _, n := range hint.nodes(r.Latest()) {
+	for _, n := range hint.NodesIn(r.Latest()) {
 		if reachable(n) {
 			v := &visit{reader: reader{options: &r.Options, node: n, typed: hint.Filter != nil, withIdle: true}}
 			visits = append(visits, v)
-			all.Go(func() { v.err = v.look(ctx, &hint) })
+			all.Go(func() { v.err = v.look(ctx, &hint, more) })
 		}
 	}
 	all.Wait()
-	v, copies := surveyOf(hint, visits)
-	v.askProxies(ctx, balancer.Proxies(r.Options.Balancers), copies)
-	return v
+	return surveyOf(hint, visits)
 }
 
-func (v *visit) look(ctx context.Context, hint *Selector) (err error) {
+func (v *visit) look(ctx context.Context, hint *Selector, more []Reader) (err error) {
 	defer v.close()
 	if err := v.connect(ctx); err != nil {
 		return err
@@ -142,18 +117,10 @@ func (v *visit) look(ctx context.Context, hint *Selector) (err error) {
 			return err
 		}
 	}
-	if hint.User != "" {
-		if v.globalLimit, err = readGlobalLimit(ctx, v.session); err != nil {
+	for _, read := range more {
+		if err := read(ctx, v.session); err != nil {
 			return err
 		}
-		if v.accounts, err = readAccounts(ctx, v.session, hint.User); ask.Broken(err) { // without them, a limit is refused
-			return err
-		}
-	}
-	const sql = "SELECT DISTINCT DEFINER FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER'"
-	err = v.session.Each(ctx, sql, 1, func(r ask.Row) { v.definers = append(v.definers, r.Text(0, 400)) })
-	if ask.Broken(err) {
-		return err
 	}
 	return nil
 }
@@ -178,8 +145,8 @@ func (s *Selector) suggests(t *thread) bool {
 	return t.form == s.Form
 }
 
-func surveyOf(hint Selector, visits []*visit) (v *Survey, copies []*thread) {
-	v = &Survey{Selector: hint, looked: time.Now()}
+func surveyOf(hint Selector, visits []*visit) *Survey {
+	v := &Survey{Selector: hint}
 	var all []*thread
 	for _, one := range visits {
 		if one.err != nil {
@@ -189,13 +156,7 @@ func surveyOf(hint Selector, visits []*visit) (v *Survey, copies []*thread) {
 		for i := range one.reading.threads {
 			all = append(all, &one.reading.threads[i])
 		}
-		v.definers, v.originsErr = append(v.definers, one.definers...), cmp.Or(v.originsErr, one.originsErr)
-		if one.accounts != nil {
-			v.Accounts = one.accounts
-		}
-		if one.globalLimit != 0 {
-			v.globalLimit = min(cmp.Or(v.globalLimit, one.globalLimit), one.globalLimit)
-		}
+		v.originsErr = cmp.Or(v.originsErr, one.originsErr)
 	}
 	if v.Filter == nil {
 		v.complete(all)
@@ -204,15 +165,14 @@ func surveyOf(hint Selector, visits []*visit) (v *Survey, copies []*thread) {
 	if v.terms, err = terms.Parse(v.expression()); err != nil {
 		v.unread = append(v.unread, err)
 	}
-	copies = slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(nil, t) })
-	v.describe(copies)
+	v.describe(slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(nil, t) }))
 	v.Nodes = nil
 	for _, one := range visits {
 		if one.err == nil {
 			v.countOn(one, hint.User != "" && slices.Contains(hint.Nodes, one.node.ID))
 		}
 	}
-	return v, copies
+	return v
 }
 
 // complete chooses the account, and the whole statement, the table or the client host.
@@ -240,7 +200,7 @@ func (v *Survey) complete(all []*thread) {
 	}
 	table, onTable := culprit.Table(v.Form), 0
 	for _, t := range all {
-		if t.User == v.User && t.Time >= leastSlow && culprit.Table(t.form) == table {
+		if t.User == v.User && t.Time >= LeastSlow && culprit.Table(t.form) == table {
 			onTable++
 		}
 	}
@@ -254,7 +214,6 @@ func (v *Survey) complete(all []*thread) {
 
 // describe notes what the copies are like.
 func (v *Survey) describe(copies []*thread) {
-	const young = 30 * time.Second
 	if len(copies) == 0 || v.Idle {
 		return
 	}
@@ -265,21 +224,22 @@ func (v *Survey) describe(copies []*thread) {
 			v.Call, calls = t.call, calls+1
 		}
 		shapes[cmp.Or(t.form, sqltext.Normalise(t.Query))]++
-		v.routine = v.routine || v.inRoutine(t)
+		v.Clients = append(v.Clients, t.Host)
+		v.Writes = v.Writes || !t.reads()
 		v.price.unknown = v.price.unknown || !t.written.Known
 	}
-	v.describeReads(copies)
-	if v.Filter == nil { // a filter is the person's own choice of threads
-		v.mostAutocommit = transactions[model.Off] > transactions[model.On]
-		if 2*calls < len(copies) {
-			v.Call = culprit.NoSign
-		}
+	if 2*calls < len(copies) {
+		v.Call = culprit.NoSign
+	}
+	v.Writes = v.Writes || v.Call != culprit.NoSign
+	if v.Filter == nil && !v.Writes { // a filter is the person's own choice of threads
+		v.MostAutocommit = transactions[model.Off] > transactions[model.On]
 	}
 	slices.SortFunc(copies, func(a, b *thread) int {
 		return cmp.Or(cmp.Compare(a.written.V, b.written.V), cmp.Compare(a.Time, b.Time))
 	})
 	median := copies[(len(copies)-1)/2]
-	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < young, median.written.V
+	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < culprit.Young, median.written.V
 	if median.form != "" {
 		v.Example = median.Bare()
 		query := scrub.Statement(median.LongQuery, textLimit(median.Node))
@@ -288,23 +248,6 @@ func (v *Survey) describe(copies []*thread) {
 		}
 		v.Example.Query, v.Example.LongQuery = query, ""
 	}
-}
-
-// describeReads notes the transactions of the copies that are SELECTs outside a CALL.
-func (v *Survey) describeReads(copies []*thread) {
-	inTransactions := 0
-	for _, t := range copies {
-		if !t.reads() || t.call != culprit.NoSign {
-			continue
-		}
-		if t.written.V > 0 && !t.movedOn {
-			v.interruptsWrites = true
-		}
-		if t.inTransaction == model.On {
-			inTransactions++
-		}
-	}
-	v.mostInTransactions = 2*inTransactions > len(copies)
 }
 
 func commonestFirst(counts map[string]int) []string {
@@ -318,7 +261,7 @@ func (v *Survey) countOn(one *visit, busy bool) {
 	for i := range one.reading.threads {
 		t := &one.reading.threads[i]
 		if t.User == v.User {
-			v.connections++
+			v.Connections++
 		}
 		switch {
 		case v.covers(one.reading, t):
@@ -334,12 +277,12 @@ func (v *Survey) countOn(one *visit, busy bool) {
 		}
 	}
 	if cores := int(lookup.Cores(one.node)); busy {
-		v.Nodes, v.cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.cores, cores), cores)
+		v.Nodes, v.Cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.Cores, cores), cores)
 	}
 }
 
 func (v *Survey) countCopy(r *reading, t *thread) {
-	if why := v.spares(r, t); why != none && why != unsorted { // a pass sorts those, and most are victims
+	if _, why := v.decide(r, t); why != none && why != unsorted { // a pass sorts those, and most are victims
 		v.spared[why]++
 		return
 	}
@@ -349,7 +292,4 @@ func (v *Survey) countCopy(r *reading, t *thread) {
 	}
 	v.price.rows += t.written.V
 	v.foreign = v.foreign || t.User != t.Node.Sample.Server.User
-	if v.needsClosing(t) {
-		v.closed++
-	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -42,60 +43,114 @@ func with(t thread, change func(*thread)) thread {
 }
 
 func surveyed(hint Selector, all ...thread) *Survey {
-	v, _ := surveyOf(hint, []*visit{{reader: reader{node: server}, reading: &reading{threads: all}}})
-	return v
+	return surveyOf(hint, []*visit{{reader: reader{node: server}, reading: &reading{threads: all}}})
 }
 
-func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
-	const spared, query, connection = "", "KILL QUERY ID 70", "KILL CONNECTION 7"
-	chosen, sleeper := runs("email = 'a'"), listed("web", "Sleep", "")
-	statement := surveyed(Selector{Form: chosen.form}, chosen)
-	kill, limit := &job{Survey: statement}, &job{Survey: statement, limit: 1}
-	idle := &job{Survey: surveyed(Selector{User: "web", Idle: true}, sleeper)}
-	table := &job{Survey: surveyed(Selector{Table: "orders"}, chosen)}
-	autocommit := with(chosen, func(t *thread) { t.inTransaction = model.Off })
-	begun := with(chosen, func(t *thread) { t.inTransaction = model.On })
-	narrow := &job{Survey: surveyed(Selector{Form: chosen.form}, autocommit, autocommit, begun)}
-	broad := &job{Survey: surveyed(Selector{Form: chosen.form, Broad: true}, autocommit, autocommit, begun)}
-	mostlyBegun := &job{Survey: surveyed(Selector{Form: chosen.form}, autocommit, begun, begun)}
-	called := with(chosen, func(t *thread) { t.call, t.written = culprit.SignBody, model.N(1) })
-	warned := &job{Survey: surveyed(Selector{Form: chosen.form}, called)}
-	update := with(listed("web", "Query", "UPDATE orders SET v = 1"), func(t *thread) { t.written = model.N(5) })
-	writes := &job{Survey: surveyed(Selector{Form: update.form}, update)}
-	other := with(sleeper, func(t *thread) { t.Host = "web12:1" })
-	split := []thread{sleeper, sleeper, sleeper, other, other}
-	leak := &job{Survey: surveyed(Selector{User: "web", Idle: true}, split...)}
-	allHosts := &job{Survey: surveyed(Selector{User: "web", Idle: true, Broad: true}, split...)}
-	rule := &job{Survey: &Survey{terms: statement.terms, byRule: true}}
-	wrote := func(rows model.Num) thread { return with(chosen, func(t *thread) { t.written = rows }) }
+const spared, query, connection = "", "KILL QUERY ID 70", "KILL CONNECTION 7"
+
+// killOf returns what a policy sends to a thread.
+func killOf(p policy, t thread) string {
+	read := &reading{sinceTransactions: 7 * time.Second}
+	if !p.covers(read, &t) {
+		return spared
+	}
+	if t.ending, _ = p.decide(read, &t); t.ending == leftAlone {
+		return spared
+	}
+	return statement(&t)
+}
+
+func pickOf(t thread, guarded, closes bool) *picked {
+	pick := &Pick{Sighting: Sighting{Row: t.Process}, Guarded: guarded}
+	return &picked{Picks: Picks{Closes: closes}, open: map[uint64]*Pick{t.ID: pick}}
+}
+
+func TestOnlyAPersonsPickGivesAnErrorToAStatementThatMayHaveATransaction(t *testing.T) {
+	proved := with(runs("id = 1"), func(t *thread) { t.inTransaction, t.autocommit = model.Off, true })
+	change := func(f func(*thread)) thread { return with(proved, f) }
+	everything, _ := terms.Parse("user=web")
 	for name, c := range map[string]struct {
-		job    *job
 		thread thread
 		want   string
 	}{
-		"other values":                      {kill, runs("email = 'b'"), query},
+		"a SELECT in autocommit":     {proved, query},
+		"InnoDB does not list it":    {change(func(t *thread) { t.autocommit = false }), connection},
+		"it has only read":           {change(func(t *thread) { t.examined = examined{written: model.N(0)} }), connection},
+		"it has written":             {change(func(t *thread) { t.examined = examined{written: model.N(1)} }), connection},
+		"a write":                    {listed("web", "Query", "UPDATE orders SET v = 1"), connection},
+		"the server has no query ID": {change(func(t *thread) { t.QueryID = model.Num{} }), connection},
+		"in a stored function":       {change(func(t *thread) { t.restless = true }), connection},
+		"in a CALL":                  {change(func(t *thread) { t.call = culprit.SignBody }), spared},
+		"in its commit":              {change(func(t *thread) { t.State = "Commit" }), spared},
+	} {
+		copies := surveyed(Selector{Form: c.thread.form, Broad: true}, c.thread)
+		for step, p := range map[string]policy{
+			"one kill":       &once{Survey: copies},
+			"repeated kills": repeated{Survey: copies},
+			"Ctrl-K":         &once{Survey: surveyed(Selector{Filter: everything}, c.thread)},
+			"a watch rule":   pickOf(c.thread, true, false),
+		} {
+			if got := killOf(p, c.thread); got != c.want {
+				t.Errorf("%s, %s: got %q, want %q", name, step, got, c.want)
+			}
+		}
+		if got := killOf(pickOf(c.thread, false, false), c.thread); !strings.HasPrefix(got, "KILL QUERY") {
+			t.Errorf("%s: a person who picks it gets %q, want a KILL QUERY", name, got)
+		}
+	}
+}
+
+func TestAListOfTransactionsIsAsOldAsTheLastPauseOfItsReadings(t *testing.T) {
+	now := time.Unix(100, 0)
+	r := reader{options: &actions.Options{Clock: func() time.Time { return now }}}
+	var made time.Time
+	for i, pause := range []time.Duration{0, 50, 90, 101, 20} {
+		if now = now.Add(pause * time.Millisecond); i == 0 || i == 3 {
+			made = now.Add(-innoDBCache)
+		}
+		if err := r.readList(func() error { return nil }); err != nil || !r.listMade.Equal(made) {
+			t.Errorf("after a pause of %d ms, the list is taken to be of %v, want %v", pause, r.listMade, made)
+		}
+	}
+}
+
+func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
+	chosen, sleeper := with(runs("email = 'a'"), func(t *thread) { t.autocommit = true }), listed("web", "Sleep", "")
+	of := func(hint Selector, all ...thread) repeated { return repeated{Survey: surveyed(hint, all...)} }
+	kill := of(Selector{Form: chosen.form}, chosen)
+	limit := surplus{kill, 1}
+	idle, table := of(Selector{User: "web", Idle: true}, sleeper), of(Selector{Table: "orders"}, chosen)
+	autocommit := with(chosen, func(t *thread) { t.inTransaction = model.Off })
+	begun := with(chosen, func(t *thread) { t.inTransaction, t.autocommit = model.On, false })
+	narrow := of(Selector{Form: chosen.form}, autocommit, autocommit, begun)
+	broad := of(Selector{Form: chosen.form, Broad: true}, autocommit, autocommit, begun)
+	mostlyBegun := of(Selector{Form: chosen.form}, autocommit, begun, begun)
+	other := with(sleeper, func(t *thread) { t.Host = "web12:1" })
+	split := []thread{sleeper, sleeper, sleeper, other, other}
+	leak := of(Selector{User: "web", Idle: true}, split...)
+	allHosts := of(Selector{User: "web", Idle: true, Broad: true}, split...)
+	wrote := func(rows model.Num) thread { return with(begun, func(t *thread) { t.written = rows }) }
+	for name, c := range map[string]struct {
+		policy policy
+		thread thread
+		want   string
+	}{
+		"other values":                      {kill, runs("email = 'b'"), connection},
 		"another end":                       {kill, runs("id = 1"), spared},
 		"an end that is unread":             {kill, runs("email = 'b'" + strings.Repeat(" ", 8000)), spared},
 		"another account":                   {kill, with(chosen, func(t *thread) { t.User = "Web" }), spared},
-		"in its commit":                     {kill, with(chosen, func(t *thread) { t.State = "Commit" }), spared},
 		"between two statements":            {kill, sleeper, spared},
-		"in a stored function":              {kill, with(chosen, func(t *thread) { t.restless = true }), "KILL QUERY 7"},
 		"in autocommit, as most":            {narrow, autocommit, query},
 		"after BEGIN, unlike most":          {narrow, begun, spared},
-		"not yet known to be in autocommit": {narrow, chosen, spared},
-		"after BEGIN, and asked for":        {broad, begun, query},
-		"after BEGIN, as most":              {mostlyBegun, begun, query},
-		"a write that may be committing":    {writes, update, query},
-		"in a CALL":                         {kill, called, spared},
-		"in a CALL, for a watch rule":       {rule, called, spared},
-		"in a CALL, after a warning":        {warned, called, query},
+		"not yet known to be in autocommit": {narrow, with(chosen, func(t *thread) { t.unsorted = true }), spared},
+		"after BEGIN, and asked for":        {broad, begun, connection},
+		"after BEGIN, as most":              {mostlyBegun, begun, connection},
 		"the host with 60 %":                {leak, sleeper, connection},
 		"the host with 40 %":                {leak, other, spared},
 		"the host with 40 %, asked for":     {allHosts, other, connection},
-		"it has written":                    {kill, wrote(model.N(1)), connection},
 		"it has written much":               {kill, wrote(model.N(30_000)), spared},
 		"it may have written":               {kill, wrote(model.Num{}), spared},
-		"another shape":                     {table, runs("name LIKE 'a'"), query},
+		"another shape":                     {table, runs("name LIKE 'a'"), connection},
 		"a quick lookup": {
 			table, with(runs("id = 1"), func(t *thread) { t.Time = time.Millisecond }), spared,
 		},
@@ -111,13 +166,10 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 		"outdated transactions": {idle, with(sleeper, func(t *thread) { t.Time = 6 * time.Second }), spared},
 		"not idle":              {idle, chosen, spared},
 		"idle above a limit":    {limit, sleeper, connection},
+		"a copy above a limit":  {limit, chosen, connection},
 		"at other work":         {limit, runs("id = 1"), spared},
 	} {
-		got := spared
-		if c.job.hits(&reading{sinceTransactions: 7 * time.Second}, &c.thread) {
-			got = (&sweeper{job: c.job}).statement(&c.thread)
-		}
-		if got != c.want {
+		if got := killOf(c.policy, c.thread); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -148,30 +200,35 @@ func TestShapesThatShareATableAreOfferedTogether(t *testing.T) {
 	}
 }
 
-func TestRepeatedKillsPauseOnceIfCommitsFallInTheirFirstMinute(t *testing.T) {
+func TestALastingStepPausesOnceIfCommitsFallInItsFirstMinute(t *testing.T) {
 	n := &model.Node{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}
 	s := &model.Snapshot{Nodes: []*model.Node{n}}
 	for name, c := range map[string]struct {
-		lasts, age time.Duration
-		commits    int64 // in 5 s; there were 30 a second before
-		want       bool
+		lasts, age      time.Duration
+		before          float64 // a second
+		commits         int64   // in 5 s
+		writes, settles bool
+		want            bool
 	}{
-		"they have fallen":           {time.Hour, 10 * time.Second, 95, true},
-		"they are a little lower":    {time.Hour, 10 * time.Second, 105, false},
-		"only for a moment so far":   {time.Hour, 3 * time.Second, 0, false},
-		"after the first minute":     {time.Hour, 70 * time.Second, 0, false},
-		"a single kill has no pause": {0, 10 * time.Second, 0, false},
+		"they have fallen":           {lasts: time.Hour, age: 10 * time.Second, before: 30, commits: 95, want: true},
+		"they are a little lower":    {lasts: time.Hour, age: 10 * time.Second, before: 30, commits: 105},
+		"only for a moment so far":   {lasts: time.Hour, age: 3 * time.Second, before: 30},
+		"after the first minute":     {lasts: time.Hour, age: 70 * time.Second, before: 30},
+		"a single kill has no pause": {age: 10 * time.Second, before: 30},
+		"from nearly none":           {lasts: time.Hour, age: 10 * time.Second, before: 0.2},
+		"the statement commits":      {lasts: time.Hour, age: 10 * time.Second, before: 30, writes: true},
+		"old copies still run":       {lasts: time.Hour, age: 10 * time.Second, before: 30, settles: true},
 	} {
 		now := time.Now()
-		j := &job{Survey: &Survey{Selector: Selector{Nodes: []string{n.ID}}}, Order: Order{Lasts: c.lasts}, runs: true}
-		j.began, j.before = now.Add(-c.age), Service{Known: true, Commits: 30}
-		j.meterOf(n.ID).marks = []totals{{at: now.Add(-5 * time.Second)}, {at: now, counters: counters{commits: c.commits}}}
-		w := &sweeper{job: j}
-		if paused := j.update(s).WhenPaused.Known; paused != c.want || w.kills() == c.want {
-			t.Errorf("%s: paused %v and kills %v, want a pause: %v", name, paused, w.kills(), c.want)
+		v := &Survey{Selector: Selector{Nodes: []string{n.ID}}, Writes: c.writes}
+		k := v.kills(Order{Lasts: c.lasts})
+		k.began, k.settled, v.before = now.Add(-c.age), now.Add(-c.age), Service{Known: true, Commits: c.before}
+		v.meterOf(n.ID).marks = []totals{{at: now.Add(-5 * time.Second)}, {at: now, counters: counters{commits: c.commits}}}
+		if paused := k.update(s, Report{Settles: c.settles}).WhenPaused.Known; paused != c.want || k.crew.kills() == c.want {
+			t.Errorf("%s: paused %v and kills %v, want a pause: %v", name, paused, k.crew.kills(), c.want)
 		}
-		Resume(&actions.Plan{Subject: j})
-		if j.update(s).WhenPaused.Known || !w.kills() {
+		Resume(&actions.Plan{Subject: k})
+		if k.update(s, Report{}).WhenPaused.Known || !k.crew.kills() {
 			t.Errorf("%s: want no pause once the kills are resumed", name)
 		}
 	}
@@ -195,23 +252,12 @@ func TestASingleKillHitsEachOfItsConnectionsOnce(t *testing.T) {
 		"it was hit, and runs a new copy":   {true, &attempt{hits: 1}, with(nextStep, func(t *thread) { t.Time = 0 }), false},
 		"its routine has forgotten the hit": {true, &attempt{hits: 1}, nextStep, true},
 	} {
-		w := &sweeper{job: &job{}, first: map[uint64]bool{7: c.first}, firstAt: began, attempts: map[uint64]*attempt{}}
+		o := &once{first: map[uint64]bool{7: c.first}, firstAt: began}
 		if c.attempt != nil {
-			c.attempt.row, c.attempt.at, w.attempts[7] = *old.Process, began, c.attempt
+			c.attempt.row, c.attempt.at = *old.Process, began
 		}
-		if got := w.isDue(&reading{answered: began.Add(3 * time.Second)}, &c.now); got != c.want {
+		if got := o.isDue(&reading{answered: began.Add(3 * time.Second)}, &c.now, c.attempt); got != c.want {
 			t.Errorf("%s: due %v, want %v", name, got, c.want)
-		}
-	}
-}
-
-func TestALimitNeverRaisesTheGlobalOne(t *testing.T) {
-	for _, c := range []struct{ global, own, limit, changes int64 }{
-		{0, 0, 8, 1}, {20, 0, 8, 1}, {5, 0, 8, 0}, {-1, 0, 8, 0}, {5, 90, 8, 1}, {0, 4, 8, 0},
-	} {
-		v := &Survey{globalLimit: c.global, Accounts: []Account{{"%", c.own}}}
-		if got := len(v.changes(c.limit)); got != int(c.changes) {
-			t.Errorf("%+v: %d accounts are changed", c, got)
 		}
 	}
 }
@@ -257,7 +303,8 @@ func TestASweepSaysWhetherTheStatementHasComeBack(t *testing.T) {
 			p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: c.lasts})
 			result, _ := console.RunPlan(p)
 			got, _ := StatusOf(p)
-			if result.Stage != actions.Done || got.CameBack != c.cameBack || got.Killed < clients || !got.Now.Known {
+			tally, _ := TallyOf(p)
+			if result.Stage != actions.Done || tally.CameBack != c.cameBack || tally.Killed < clients || !got.Now.Known {
 				t.Errorf("%s: want it done and measured, and come back %v: %s\n%+v", name, c.cameBack, result.Text, got.Now)
 			}
 			if log, _ := json.Marshal(console.Log()); strings.Contains(strings.ToLower(string(log)), "sleep(") {
@@ -281,7 +328,7 @@ func sleepAgain(ctx context.Context, db *sql.DB, pause time.Duration) {
 
 func TestOneReadingDecidesOnEachVictimOfItsBatch(t *testing.T) {
 	chosen := runs("email = 'a'")
-	w := &sweeper{job: &job{Survey: surveyed(Selector{Form: chosen.form}, chosen)}}
+	w := &sweeper{policy: &once{Survey: surveyed(Selector{Form: chosen.form}, chosen)}}
 	for name, c := range map[string]struct {
 		now  thread
 		want bool

@@ -36,6 +36,9 @@ type chooser interface {
 	choices() (labels []string, chosen *int)
 }
 
+// printer is a proposal that may have statements for a person to run.
+type printer interface{ printed() []string }
+
 // Annotator is a proposal that adds lines below the title of its plan.
 type Annotator interface{ About(*console.Env) []string }
 
@@ -184,8 +187,8 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // pressRefused copies the statements that a person can run in place of the plan for y, and leaves for other keys.
 func (m *DialogMode) pressRefused(s *console.Console, k tea.KeyPressMsg, why string) tea.Cmd {
-	if p, sweeps := m.Proposal.(*sweepProposal); sweeps && k.String() == "y" && len(p.byHand) > 0 && !s.Privacy {
-		return clipboard.Copy(s, "the statements", strings.Join(p.byHand, "\n")+"\n")
+	if p, prints := m.Proposal.(printer); prints && k.String() == "y" && len(p.printed()) > 0 && !s.Privacy {
+		return clipboard.Copy(s, "the statements", strings.Join(p.printed(), "\n")+"\n")
 	}
 	m.leaveRefused(s, k, why)
 	return nil

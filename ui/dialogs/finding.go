@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/queryrule"
+	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/sweep"
@@ -28,7 +31,7 @@ var killActions = map[string]struct {
 var overloadActions = map[string]string{
 	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
 	clue.FindIndex: "find its index", clue.JustExplain: "find its index", clue.LiftLimit: "lift the limit",
-	clue.RefuseStatement: "refuse the statement in ProxySQL", clue.RemoveQueryRule: "remove the rule",
+	clue.RefuseStatement: "hold the statement back in ProxySQL", clue.RemoveQueryRule: "remove the rule",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
@@ -73,7 +76,7 @@ func Remedy(s *console.Console, f *model.Finding) {
 	switch {
 	case n == nil:
 		s.Notify("galeratop has no action for this")
-	case why != "" && !sweep.HelpsReadOnly(s.Present(), f):
+	case why != "" && !storm.HelpsReadOnly(s.Present(), f):
 		s.Notify(RemedyName(s, f) + ": " + why)
 	case f.Action == plugin.Action && len(sweeps(s)) > 0: // the statements that fail are those that we kill
 		s.Mode = &RunMode{Run: sweeps(s)[0], Under: s.Mode}
@@ -103,30 +106,33 @@ func relieve(s *console.Console, f *model.Finding) {
 			return
 		}
 	}
-	if f.Action == clue.JustExplain {
-		proposeSweep(s, &sweepProposal{hint: hint, explains: true})
-		return
+	p := &sweepProposal{looker: looker{hint: hint}, cures: true}
+	switch f.Action {
+	case clue.JustExplain:
+		p.step, p.cures = storm.Index, false
+	case clue.FindIndex:
+		p.premise = storm.MustNotKill
 	}
-	proposeSweep(s, &sweepProposal{hint: hint, cures: true, explains: f.Action == clue.FindIndex})
+	proposeSweep(s, p)
 }
 
 // leadToIndex shows the plan of a run's statement, above the figures of that run.
 func leadToIndex(s *console.Console, r *console.Running) {
 	s.Mode = &RunMode{Run: r, Under: s.Mode}
 	if status, _ := sweep.StatusOf(r.Plan); status.Example.Process != nil {
-		Propose(s, &sweepProposal{survey: status.Survey, explains: true})
+		Propose(s, &sweepProposal{survey: &storm.Survey{Survey: status.Survey}, step: storm.Index})
 	}
 }
 
 // removeQueryRule proposes that for the rule of another console. Our own leads to its index, and Ctrl-E removes it.
 func removeQueryRule(s *console.Console, rule clue.QueryRule) {
 	for _, r := range sweeps(s) {
-		if status, _ := sweep.StatusOf(r.Plan); status.QueryRule.Same(rule) {
+		if status, is := queryrule.StatusOf(r.Plan); is && status.Rule.Same(rule) {
 			leadToIndex(s, r)
 			return
 		}
 	}
-	Propose(s, &ChangeProposal{Session: s.Session(), First: sweep.PlanRemoval(s.Present(), s.Session(), rule)})
+	Propose(s, &ChangeProposal{Session: s.Session(), First: queryrule.PlanRemoval(s.Present(), s.Session(), rule)})
 }
 
 // killThreads proposes to kill those of some threads that still exist.
@@ -147,6 +153,6 @@ func liftLimit(s *console.Console, n *model.Node, user string) {
 		s.Notify("the limit has been lifted already")
 		return
 	}
-	plan := sweep.PlanLift(s.Present(), s.Session(), n.ID, limits)
+	plan := accountlimit.PlanLift(s.Present(), s.Session(), n.ID, limits)
 	Propose(s, &ChangeProposal{Node: n.ID, Session: s.Session(), First: plan})
 }

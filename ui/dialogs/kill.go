@@ -52,10 +52,10 @@ func KillKeys(s *console.Console) []console.Action {
 	if activeSelector(s) == nil {
 		return nil
 	}
-	one := console.Do("kill the query of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Query) }, "x").
+	one := console.Do("kill the query of the selected thread; asks first", killQuery, "x").
 		Unless(func() string { return whyNoKill(s) })
 	if hint, is := selectedStatement(s); is {
-		stop := func(s *console.Console) { proposeSweep(s, &sweepProposal{hint: hint}) }
+		stop := func(s *console.Console) { proposeSweep(s, &sweepProposal{looker: looker{hint: hint}}) }
 		one = console.Do("kill all copies of the selected statement; asks first", stop, "x").Unless(s.WhyReadOnly)
 	}
 	keys := []console.Action{
@@ -87,14 +87,27 @@ func killMatching(s *console.Console, m ThreadMatcher) {
 		return killable && rows[t.Key()] == nil && filter.Match(&t)
 	}
 	if s.Opt.Runner == nil || s.Privacy || slices.ContainsFunc(threads.Threads(s.Snap), unlisted) {
-		Kill(s, listed, kill.Query)
+		proposeKill(s, listed, kill.PlanAll)
 		return
 	}
 	hint := sweep.Selector{Filter: filter}
 	for _, t := range listed {
 		hint.Nodes = lists.AppendNew(hint.Nodes, t.Node.ID)
 	}
-	proposeSweep(s, &sweepProposal{hint: hint})
+	proposeSweep(s, &sweepProposal{looker: looker{hint: hint}})
+}
+
+// tagger is a ThreadSelector in which a person can pick several threads one by one.
+type tagger interface{ HasTags() bool }
+
+// killQuery proposes KILL QUERY only for threads that the person has picked, and not for those of a folded row.
+func killQuery(s *console.Console) {
+	chosen := activeSelector(s).SelectedThreads()
+	if list, tags := activeSelector(s).(tagger); len(chosen) == 1 || (tags && list.HasTags()) {
+		Kill(s, chosen, kill.Query)
+		return
+	}
+	proposeKill(s, chosen, kill.PlanAll)
 }
 
 // killConnection proposes to end the selected connection.
@@ -207,6 +220,14 @@ func whyNoBulkKill(s *console.Console, m ThreadMatcher) string {
 
 // Kill asks for confirmation to kill the threads.
 func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
+	proposeKill(s, chosen, func(in *model.Snapshot, session actions.Session, keys []threads.ThreadKey) *actions.Plan {
+		return kill.Plan(in, session, keys, kind)
+	})
+}
+
+type killPlanner func(*model.Snapshot, actions.Session, []threads.ThreadKey) *actions.Plan
+
+func proposeKill(s *console.Console, chosen []threads.Thread, plan killPlanner) {
 	var keys []threads.ThreadKey
 	rows := rowsByKey(s.Snap, chosen)
 	for i := range chosen {
@@ -222,7 +243,7 @@ func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
 		return
 	}
 	k := &killProposal{session: s.Session(), shown: byStatement(chosen)}
-	k.first = kill.Plan(s.Snap, k.session, keys, kind)
+	k.first = plan(s.Snap, k.session, keys)
 	Propose(s, k)
 }
 

@@ -193,12 +193,13 @@ func (m *RunMode) order() []int {
 
 // progressStyle highlights a progress message if the step went wrong, or if kills fail or have paused.
 func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.Style {
+	tally, _ := sweep.TallyOf(p)
 	switch status, _ := sweep.StatusOf(p); {
 	case stage > actions.Done:
 		return e.StageStyle(stage)
 	case status.Err != nil, status.WhenPaused.Known:
 		return e.St.Crit
-	case status.CameBack:
+	case tally.CameBack:
 		return e.St.Warn
 	}
 	return e.St.Dim

@@ -9,6 +9,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/queryrule"
+	"github.com/galeratop/galeratop/actions/storm"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/schema/advice"
@@ -36,12 +40,9 @@ func KillsOf(s *console.Console, form string) []*console.Running {
 	})
 }
 
-// RefusesStatement reports whether a query rule of this console keeps a statement from the servers.
-func RefusesStatement(s *console.Console) bool {
-	return slices.ContainsFunc(sweeps(s), func(r *console.Running) bool {
-		status, _ := sweep.StatusOf(r.Plan)
-		return status.Rule == sweep.Refuse
-	})
+// HasQueryRule reports whether a query rule of this console keeps a statement from the servers.
+func HasQueryRule(s *console.Console) bool {
+	return slices.ContainsFunc(sweeps(s), func(r *console.Running) bool { return r.Plan.Action == clue.RefuseStatement })
 }
 
 // explainer is a pane that can show the plan of a statement, and the index that it lacks.
@@ -65,72 +66,55 @@ func (k *nextKeys) add(proposed bool, name, key string, run func(*console.Consol
 
 // asksAgain opens the dialog for the statement of an earlier sweep.
 func asksAgain(status *sweep.Status, p sweepProposal) func(*console.Console) tea.Cmd {
-	p.hint, p.earlier = status.Selector, status.Others()
+	p.hint = status.Selector
 	return without(func(s *console.Console) { proposeSweep(s, &p) })
 }
 
-// sweepKeys returns what can follow a sweep. proposes is true if the first is also on a: the same kills again after a
-// single one whose statement has come back, and else the index, for which repeated kills only buy time.
+// sweepKeys returns what can follow a sweep. proposes is true if the first is also on a: a lasting step after a single
+// kill whose statement has come back, and else the index, for which such a step only buys time.
 func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, proposes bool) {
 	status, is := sweep.StatusOf(m.Run.Plan)
-	keeps := !m.Run.Over && status.Lasts > 0
+	keeps := !m.Run.Over && !status.Until.IsZero()
 	if !is || (!keeps && !m.Run.Over) {
 		return nil, false
 	}
 	var next nextKeys
+	tally, kills := sweep.TallyOf(m.Run.Plan)
+	rule, isRule := queryrule.StatusOf(m.Run.Plan)
 	cancel := without(func(*console.Console) { m.cancel() })
 	switch {
-	case keeps && status.Rule != sweep.NoRule:
+	case keeps && isRule:
 		next.add(false, "remove the rule", "c", cancel)
-		next.addAfterRule(&status)
+		next.add(rule.Lingers, "kill the copies that still run; asks first", "x", asksAgain(&status, sweepProposal{}))
 	case keeps:
 		next.add(false, "end the kills", "c", cancel)
-	}
-	switch {
-	case status.Limits:
+	case !kills && !isRule:
 		next.add(false, "lift the limit; asks first", "u", without(m.undo))
-	case !keeps || status.Throttles:
-		again := asksAgain(&status, sweepProposal{wanted: keepKilling, repeats: true})
-		name := "keep killing; asks first"
-		if status.AwaitsDigest {
-			name = "have ProxySQL refuse it; asks first"
-		} else if status.MayUseRule() {
-			name = "stop the copies that have come since; asks first"
-		}
-		next.add(status.CameBack && status.MayRepeat, name, "x", again)
+	}
+	if kills && (!keeps || tally.Throttles) {
+		lasting := status.Idle || !status.Writes
+		next.add(tally.CameBack && lasting && status.MayRepeat(now), "keep it away; asks first", "x", keepAway(&status))
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
-		next.add(keeps || status.CameBack, "find the index that it lacks, which is the lasting fix", "e", explain)
+		next.add(keeps || tally.CameBack, "find the index that it lacks, which is the lasting fix", "e", explain)
 	}
-	next.addLimits(&status, now)
+	if kills && keeps && !status.Idle && !tally.Throttles {
+		throttles := asksAgain(&status, sweepProposal{step: storm.Throttle})
+		next.add(false, "let one copy run, and keep killing the rest; asks first", "t", throttles)
+	}
+	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
+	if (kills || isRule) && status.User != "" && troubled {
+		limits := without(func(s *console.Console) { proposeLimit(s, &status) })
+		next.add(false, "limit the account, with all else that it runs; asks first", "l", limits)
+	}
 	return next.all, next.proposes
 }
 
-// addAfterRule adds the steps for the copies that a query rule has not stopped.
-func (k *nextKeys) addAfterRule(status *sweep.Status) {
-	if status.LetsAllThrough {
-		broad := sweepProposal{hint: status.Selector, wanted: refuse}
-		broad.hint.Broad = true
-		open := without(func(s *console.Console) { proposeSweep(s, &broad) })
-		k.add(true, "refuse it inside transactions too; asks first", "+", open)
-	}
-	k.add(status.Lingers, "kill the copies that still run; asks first", "x", asksAgain(status, sweepProposal{}))
-}
-
-// addLimits adds the steps that are never proposed.
-func (k *nextKeys) addLimits(status *sweep.Status, now *model.Snapshot) {
-	if status.Limits {
-		return
-	}
-	if !status.Idle && !status.Throttles && !status.MayUseRule() {
-		throttles := asksAgain(status, sweepProposal{wanted: throttle})
-		k.add(false, "let one copy run, and keep killing the rest; asks first", "t", throttles)
-	}
-	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
-	if status.User != "" && troubled {
-		limits := asksAgain(status, sweepProposal{limits: true})
-		k.add(false, "limit the account, with all else that it runs; asks first", "l", limits)
+// keepAway proposes what follows a single kill. Beside a query rule, these copies were in ProxySQL's queue before it.
+func keepAway(status *sweep.Status) func(*console.Console) tea.Cmd {
+	return func(s *console.Console) tea.Cmd {
+		return asksAgain(status, sweepProposal{cures: !HasQueryRule(s), premise: storm.CameBack})(s)
 	}
 }
 
@@ -178,7 +162,8 @@ type figure struct {
 	before, now float64
 }
 
-func figuresOf(status *sweep.Status) []figure {
+func figuresOf(p *actions.Plan) []figure {
+	status, _ := sweep.StatusOf(p)
 	before, now := &status.Before, &status.Now
 	if !before.Known || !now.Known {
 		return nil
@@ -191,7 +176,7 @@ func figuresOf(status *sweep.Status) []figure {
 		{"refused logins/s", "refused/s", before.Refused, now.Refused},
 		{"killed by us/s", "kills/s", before.Killed, now.Killed},
 	}
-	if status.Lasts == 0 || status.Rule != sweep.NoRule { // the count says it
+	if tally, _ := sweep.TallyOf(p); tally.Lasts == 0 { // the count says it
 		return figures[:len(figures)-1]
 	}
 	return figures
@@ -212,7 +197,7 @@ func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 	if m.Run.Over { // it is not measured any more
 		later = "at end"
 	}
-	for i, f := range figuresOf(&status) {
+	for i, f := range figuresOf(m.Run.Plan) {
 		if i == 0 {
 			row(e.St.Dim, "on all nodes", "before", later)
 		}
@@ -240,12 +225,13 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 	if lines := selectorLines(&s.Env, status.Survey); len(lines) > 0 && !status.Idle && status.Table == "" {
 		what = lines[0]
 	}
-	if status.Rule != sweep.NoRule { // it may be that of a CALL
-		what = formText(&s.Env, status.Digests[0].Text, s.Width)
+	rule, isRule := queryrule.StatusOf(r.Plan)
+	if isRule { // it may be that of a CALL
+		what = formText(&s.Env, rule.Digests[0].Text, s.Width)
 	}
 	left := draw.Duration(max(status.Until.Sub(s.Now()), 0).Round(time.Second))
-	count := status.Count() + ", Ctrl-E ends "
-	if status.InPart {
+	count := status.Count + ", Ctrl-E ends "
+	if rule.InPart {
 		count = "not in every ProxySQL, " + count
 	}
 	switch {
@@ -260,7 +246,7 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 	if s.G == draw.ASCII {
 		arrow = ">"
 	}
-	for _, f := range figuresOf(&status) {
+	for _, f := range figuresOf(r.Plan) {
 		figures.WriteString(" " + f.short + " " + sweep.Rate(f.before) + arrow + sweep.Rate(f.now) + gap)
 	}
 	service := s.Line(s.Width).Put(s.St.Text, cmp.Or(figures.String(), " the clients' service is not measured yet"))

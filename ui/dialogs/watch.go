@@ -7,7 +7,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -21,7 +20,6 @@ type WatchState struct {
 	Attempts int              // kills attempted since arming
 	verified int              // successful kills whose runs have been released
 	log      console.WatchLog // nil unless armed
-	selector sweep.Selector   // of the plan that has armed it
 }
 
 const killsKept = 200
@@ -156,7 +154,7 @@ func (o *Watcher) Enforce(s *console.Console, snap *model.Snapshot) tea.Cmd {
 	var cmds []tea.Cmd
 	for i := range due {
 		k := RuleKill{Hit: due[i].Bare()}
-		p := kill.Plan(snap, s.Session(), []threads.ThreadKey{due[i].Key()}, w.Rule.Kind)
+		p := kill.PlanHit(snap, s.Session(), w.Rule, due[i].Key())
 		if k.Why = p.Refusal(); k.Why == "" && len(p.Steps) == 0 {
 			k.Why = "nothing left to do"
 			if len(p.Excluded) > 0 {
@@ -167,7 +165,6 @@ func (o *Watcher) Enforce(s *console.Console, snap *model.Snapshot) tea.Cmd {
 			if w.log != nil {
 				p.By = w.log.Name()
 			}
-			sweep.Adopt(p, w.selector, due[i].Key())
 			r, cmd := s.Launch(p)
 			k.run = r
 			cmds = append(cmds, cmd)
@@ -203,7 +200,6 @@ func (a *armProposal) Title(e *console.Env) string {
 // Run writes the audit log first. If that fails, the rule is not armed.
 func (a *armProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	w, log := a.watch, s.Runner.Watch(p, a.watch.Watch)
-	w.selector, _ = p.Subject.(sweep.Selector)
 	s.Notify("arming the watch rule")
 	return func() tea.Msg { return WatchMsg{w, log, log.Armed()} }
 }

@@ -9,6 +9,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -69,7 +70,7 @@ func (m *WatchMode) commands() []console.Action {
 func (w *WatchState) proposeLastHit(s *console.Console) {
 	t := &w.Hits[len(w.Hits)-1].Thread
 	hint := sweep.Selector{Form: sqltext.Normalise(t.Query), Nodes: []string{t.Node.ID}, User: t.User}
-	proposeSweep(s, &sweepProposal{hint: hint, wanted: keepKilling})
+	proposeSweep(s, &sweepProposal{looker: looker{hint: hint}, cures: true, premise: storm.CameBack})
 }
 
 // Press handles a key press.

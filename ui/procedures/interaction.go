@@ -94,7 +94,7 @@ var interactions = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Mo
 func forEnd(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	switch {
 	case m.Code == alter.CodeCheap && len(dialogs.KillsOf(s, w.statement)) > 0:
-		if dialogs.RefusesStatement(s) {
+		if dialogs.HasQueryRule(s) {
 			const prompt = "Enter removes the query rule, which is no longer needed."
 			return byEnter(prompt, "remove the rule", (*Walkthrough).endKills)
 		}

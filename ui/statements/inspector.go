@@ -101,7 +101,7 @@ func (d *detail) explain(s *console.Console) tea.Cmd {
 	if _, ok := s.Opt.Inspector.(alter.Adviser); ok && !d.json && !d.advice.pending() {
 		d.advice = &consultation{question: advice.Question{
 			Node: d.node, Others: s.Present().Members().Nodes, Process: p, Awaits: true,
-			Recalls: d.example && dialogs.RefusesStatement(s),
+			Recalls: d.example && dialogs.HasQueryRule(s),
 		}}
 	}
 	ctx, inspector, address, server, json := s.Ctx, s.Opt.Inspector, d.node.Address, d.node.Sample.Server, d.json

@@ -240,6 +240,11 @@ func (q *Queries) hiddenKind(t *threads.Thread) bool {
 	return harmlessIdle(t) && !q.ShowIdle && !q.whole()
 }
 
+// HasTags reports whether SelectedThreads are tagged ones.
+func (q *Queries) HasTags() bool {
+	return slices.ContainsFunc(q.List.All, func(t threads.Thread) bool { return q.List.Tagged(&t) })
+}
+
 // SelectedThreads returns the tagged threads or, without tags, the one under the cursor. It returns nil while groups
 // are shown.
 func (q *Queries) SelectedThreads() []threads.Thread {

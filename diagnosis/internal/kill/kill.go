@@ -3,7 +3,6 @@ package kill
 
 import (
 	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/stall"
@@ -16,15 +15,6 @@ const (
 	Query      = "kill-query"
 	Connection = "kill-connection"
 )
-
-// Action returns the least kill that frees what a thread holds: a transaction keeps its locks when its statement ends.
-func Action(n *model.Node, p *model.Process) string {
-	t := threads.OpenTransaction(n, p.ID)
-	if p.Idle() || (t != nil && t.Age > p.Time+time.Second) {
-		return Connection
-	}
-	return Query
-}
 
 // Refusal returns why a KILL of a thread must not be advised, or "". local says that a client's schema change is
 // known to run outside the total order, which its row does not show.

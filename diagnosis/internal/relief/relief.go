@@ -17,23 +17,37 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Offer puts the kill of a statement first in a finding's advice, or its index if it may run inside a CALL.
+// Offer puts the kill of a statement first in a finding's advice, or its index where kills could have work done twice.
 func Offer(f *model.Finding, n *model.Node, form string) {
-	const kill = "To relieve the node now, kill the statement, and keep killing it if it comes back."
-	const index = "Find the index that the statement lacks. Do not kill it: it may run inside a stored procedure, " +
-		"so a kill can leave half of the work done, or have it done twice."
+	const (
+		kill   = "To relieve the node now, kill the statement, and keep killing it if it comes back."
+		inCall = "Find the index that the statement lacks. Do not kill it: it may run inside a stored procedure, " +
+			"so a kill can leave half of the work done, or have it done twice."
+		writes = "Find the index that the statement lacks. Do not keep killing it: a write that is killed as it " +
+			"commits can be sent again, and done twice."
+	)
 	f.Action, f.Blame.Form = clue.StopStatement, form
-	first := step.On(model.EffectKill, kill, n.ID)
-	if sign := signOfCall(n, &f.Blame); sign != culprit.NoSign {
-		f.Action, first = clue.FindIndex, step.Step{Text: index}
+	first, copies := step.On(model.EffectKill, kill, n.ID), copiesOf(n, &f.Blame)
+	sign := culprit.SignOfForm(form) // at a moment when no copy runs
+	if len(copies) > 0 {
+		sign = culprit.CallsOn(n).OfMost(copies)
+	}
+	switch {
+	case sign != culprit.NoSign:
+		f.Action, first = clue.FindIndex, step.Step{Text: inCall}
 		f.Evidence = append(f.Evidence, rule.Reported(n, "sign of a stored procedure", string(sign)))
+	case !culprit.Selects.MatchString(form) && recurs(copies):
+		f.Action, first = clue.FindIndex, step.Step{Text: writes}
 	}
 	step.Set(f, append([]step.Step{first}, step.Of(f)...))
 }
 
-// signOfCall goes by the statement's normal form at a moment when no copy runs.
-func signOfCall(n *model.Node, blame *clue.Blame) culprit.Sign {
-	var copies []*model.Process
+func recurs(copies []*model.Process) bool {
+	old := slices.DeleteFunc(slices.Clone(copies), func(p *model.Process) bool { return p.Time < culprit.Young })
+	return 2*len(old) <= len(copies)
+}
+
+func copiesOf(n *model.Node, blame *clue.Blame) (copies []*model.Process) {
 	var forms sqltext.Forms
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
@@ -45,10 +59,7 @@ func signOfCall(n *model.Node, blame *clue.Blame) culprit.Sign {
 			copies = append(copies, p)
 		}
 	}
-	if len(copies) == 0 {
-		return culprit.SignOfForm(blame.Form)
-	}
-	return culprit.CallsOn(n).OfMost(copies)
+	return copies
 }
 
 // Decline says in the title that kills would only make requests fail, and puts what helps first in the advice.

@@ -158,6 +158,13 @@ func (p *proxySQL) Read(ctx context.Context) (reading Reading, err error) {
 		}
 		reading = Reading{Backends: proxyBackends(p.settings, p.setup, state), ReadOnly: p.setup.readOnly}
 		reading.Found.Rules = p.setup.rules
+		if p.setup.editsAside { // no checksum tells when they are put back
+			aside, err := p.readSetAside(ctx)
+			if err != nil {
+				return err
+			}
+			p.setup.editsAside, reading.Found.EditsAside = len(aside) > 0, len(aside) > 0
+		}
 		reading.Found.Queues, err = p.readQueues(ctx, state)
 		return err
 	})

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -24,15 +22,15 @@ type Proxy interface {
 	// EndUnused ends those of some sessions that are still idle and have no transaction.
 	// It may leave some for the next call.
 	EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error)
-	// Digests lists the statements of an account that have ended at least once, the most recent first.
+	// Digests lists the statements of an account that have ended at least once, the most recent first. ProxySQL copies
+	// all digests for each call, and nobody else can use its admin port meanwhile.
 	Digests(ctx context.Context, user string) ([]Digest, error)
-	// HasTransactions reports whether an account has sent transactions, and each stays in its hostgroup.
-	HasTransactions(ctx context.Context, user string) (bool, error)
-	// CheckRules returns why no rule may be added now.
-	CheckRules(ctx context.Context) error
-	// AddRule does nothing if the rule is there already, but turns a diversion into a refusal, or back.
-	AddRule(ctx context.Context, rule *Rule) error
-	// RemoveRule leaves other people's pending edits pending.
+	// CheckRules returns what a rule depends on, and why none may be added now.
+	CheckRules(ctx context.Context) (RuleFacts, error)
+	// AddRule adds only what is missing, so it can be repeated after an error.
+	AddRule(ctx context.Context, rule Rule) error
+	// RemoveRule takes back all that a rule has changed, and leaves other people's pending edits pending. It can be
+	// repeated after an error, by any galeratop. For the zero rule, it only puts back the edits that were set aside.
 	RemoveRule(ctx context.Context, rule clue.QueryRule) error
 	// Hits counts the statements that a rule has matched since the rules were loaded. It is unknown if the rule is gone.
 	Hits(ctx context.Context, rule clue.QueryRule) (model.Num, error)
@@ -54,272 +52,276 @@ type Digest struct {
 	// Cut is true if it stands for all statements that begin with Text.
 	Cut      bool
 	Quickest time.Duration
-	Ended    int64 // counts the copies that have ended, except the diverted ones
 }
 
-// Rule refuses, diverts or delays some digests of one account.
+// Rule diverts some digests of one account, or rolls back the transactions that send them.
 type Rule struct {
 	clue.QueryRule
 	Digests []string
-	Delay   time.Duration // 0: it refuses or diverts them
 }
+
+// RuleFacts are the settings of a ProxySQL that a rule depends on.
+type RuleFacts struct {
+	// Wait is how long a client waits for a connection while no rule shortens that.
+	Wait time.Duration
+	// NotPersistent are the accounts without transaction_persistent, whose transactions a rule could tear apart.
+	NotPersistent []string
+}
+
+// CheckPersistence returns why a rule for an account could fail a statement inside a transaction. The short wait of a
+// diversion is that of all accounts.
+func (f RuleFacts) CheckPersistence(user string, diverts bool) error {
+	at := slices.IndexFunc(f.NotPersistent, func(other string) bool { return diverts || other == user })
+	if at < 0 {
+		return nil
+	}
+	return refusal("the account " + f.NotPersistent[at] + " has transaction_persistent=0")
+}
+
+// ShortWait is how long any client waits for a connection during a diversion. With the default of 10 s, the diverted
+// requests would occupy all workers of the application.
+const ShortWait = 500 * time.Millisecond
 
 const (
 	commentStart = "galeratop rule by "
-	loadRules    = "LOAD MYSQL QUERY RULES TO RUNTIME"
+	waitVariable = "mysql-connect_timeout_server_max"
 	// emptyHostgroup has no servers, so a statement that is sent there times out.
 	emptyHostgroup = 999001148
+	// rollBack ends the transaction before its client hears of an error. The closed connection keeps a client that
+	// ignores errors from sending the rest of its work in autocommit.
+	rollBack = "BEGIN NOT ATOMIC ROLLBACK; KILL CONNECTION CONNECTION_ID(); END"
+	// withoutParameters matches a whole statement that has no placeholder. A client that prepared rollBack in place of
+	// a statement with parameters would fail to bind them, and never execute it.
+	withoutParameters = `^[^?]+$`
 )
 
 var (
 	ownRules    = "runtime_mysql_query_rules WHERE comment LIKE " + quote.SQLite(commentStart+"%")
-	ruleComment = regexp.MustCompile(`^` + commentStart + `(.+) until (\S+)$`)
+	ruleComment = regexp.MustCompile(`^` + commentStart + `(.+?) until (\S+Z)(?:, wait (\d+))?(?:: (.*))?$`)
 	digestID    = regexp.MustCompile(`^0x[0-9A-F]{16}$`)
 )
 
+// nameOf is how the comments of a rule's rows begin.
+func nameOf(rule clue.QueryRule) string {
+	return commentStart + rule.By + " until " + rule.Until.UTC().Format(time.RFC3339)
+}
+
+func rowsOf(rule clue.QueryRule) string { return "comment LIKE " + quote.SQLite(nameOf(rule)+"%") }
+
+// commentOf has all that a console on another machine needs to name the rule, and to take it back.
 func commentOf(rule clue.QueryRule) string {
-	return quote.SQLite(commentStart + rule.By + " until " + rule.Until.UTC().Format(time.RFC3339))
+	const textLength = 200
+	comment := nameOf(rule)
+	if rule.Wait > 0 {
+		comment += fmt.Sprint(", wait ", rule.Wait.Milliseconds())
+	}
+	if rule.Text != "" {
+		comment += ": " + model.Printable(rule.Text, textLength)
+	}
+	return quote.SQLite(comment)
 }
 
 func (s *proxySetup) addOwnRule(r ask.Row) {
-	parts := ruleComment.FindStringSubmatch(r.Text(0, maxReason))
-	if parts == nil {
+	parts := ruleComment.FindStringSubmatch(r.Text(0, ask.QueryLimit))
+	if parts == nil || r.Raw(2) == "" {
 		return
 	}
 	until, err := time.Parse(time.RFC3339, parts[2])
 	if err != nil {
 		return
 	}
-	rule := clue.QueryRule{By: parts[1], Until: until, User: r.Word(1, maxName)}
-	rule.Digest, rule.Delays = r.Word(2, maxName), r.Num(3).V > 0
-	rule.Diverts = r.Num(4).V == emptyHostgroup
-	switch at := slices.IndexFunc(s.rules, rule.Same); {
-	case at < 0:
+	rule := clue.QueryRule{
+		By: parts[1], Until: until, Wait: time.Duration(model.ParseNum(parts[3]).V) * time.Millisecond, Text: parts[4],
+		User: r.Word(1, maxName), Digest: r.Word(2, maxName), Diverts: r.Num(3).V == emptyHostgroup,
+	}
+	if !slices.ContainsFunc(s.rules, rule.Same) {
 		s.rules = append(s.rules, rule)
-	case s.rules[at].Digest == "": // that row only refuses what the others have marked
-		s.rules[at] = rule
 	}
 }
 
-// readRuleTexts adds the statement of each rule. That is not essential, so only a broken connection is an error.
-func (p *proxySQL) readRuleTexts(ctx context.Context, rules []clue.QueryRule) error {
-	for i := range rules {
-		rule := &rules[i]
-		sql := "SELECT DISTINCT digest_text FROM stats_mysql_query_digest WHERE digest = " + quote.SQLite(rule.Digest)
-		if err := p.each(ctx, sql, 1, func(r ask.Row) { rule.Text = r.Text(0, ask.QueryLimit) }); ask.Broken(err) {
-			return err
-		}
-	}
-	return nil
-}
-
-// Statements returns what adds the rule. Each row gets an ID below all others, since ProxySQL tries the rules in that
-// order. A delay does not end the matching, so the statement is routed as before.
-//
-// A refusal takes two steps. An error_msg that meets the execution of a prepared statement makes ProxySQL free its
-// packet twice, and crash (seen on 2.7.1). ProxySQL rewrites only what comes as text, so the digest gets a mark, and
-// the mark gets the error. What was prepared before has no mark, and runs.
+// inserts returns the rows of a rule. Each gets an ID below all others, since ProxySQL tries the rules in that order.
 //
 // No rule can ask whether its client has a transaction. But a transaction stays in its hostgroup, so a diversion to an
 // empty one holds back only the copies outside transactions.
-func (r *Rule) Statements() (all []string) {
-	const (
-		sql = "INSERT INTO mysql_query_rules (rule_id, active, username, comment, %s) " +
-			"SELECT MIN(IFNULL(MIN(rule_id), 0), -1000) - 1, 1, %s, %s, %s FROM mysql_query_rules"
-		message = "galeratop refuses this statement for now: it overloads the database"
-		mark    = "galeratop_refuses "
-	)
+func (r Rule) inserts() (all []string) {
+	const sql = "INSERT INTO mysql_query_rules (rule_id, active, username, comment, %s) " +
+		"SELECT MIN(IFNULL(MIN(rule_id), 0), -1000) - 1, 1, %s, %s, %s FROM mysql_query_rules"
 	insert := func(columns, values string) {
 		all = append(all, fmt.Sprintf(sql, columns, quote.SQLite(r.User), commentOf(r.QueryRule), values))
 	}
-	if r.Delay == 0 && !r.Diverts { // each later row gets a lower ID, so this one runs after those that mark
-		insert("match_pattern, error_msg, apply", quote.SQLite("^"+mark)+", "+quote.SQLite(message)+", 1")
-	}
+	// ProxySQL skips fast routing if the last rule that it has examined has apply=1, matched or not. This row does
+	// nothing but come after ours.
+	insert("apply", "0")
 	for _, digest := range r.Digests {
-		switch {
-		case r.Diverts:
+		if r.Diverts {
 			insert("digest, destination_hostgroup, apply", fmt.Sprintf("%s, %d, 1", quote.SQLite(digest), emptyHostgroup))
-		case r.Delay > 0:
-			insert("digest, delay", fmt.Sprintf("%s, %d", quote.SQLite(digest), r.Delay.Milliseconds()))
-		default:
-			insert("digest, match_pattern, replace_pattern", quote.SQLite(digest)+", '^', "+quote.SQLite(mark))
+			continue
 		}
+		values := quote.SQLite(digest) + ", " + quote.SQLite(withoutParameters) + ", " + quote.SQLite(rollBack) + ", 1"
+		insert("digest, match_pattern, replace_pattern, apply", values)
 	}
-	return append(all, loadRules)
+	return append(all, queryRules.load)
 }
 
-// Removal returns what removes a rule, if nobody has pending edits.
+// Statements returns what a person runs to add the rule.
+func (r Rule) Statements() []string {
+	if r.Wait == 0 {
+		return r.inserts()
+	}
+	return append(r.inserts(), changeWait(r.Wait, ShortWait), variables.load)
+}
+
+// Removal returns what a person runs to remove a rule.
 func Removal(rule clue.QueryRule) []string {
-	return []string{deleteRule(rule), loadRules}
+	rows := []string{deleteRule(rule), queryRules.load}
+	if rule.Wait == 0 {
+		return rows
+	}
+	return append([]string{changeWait(ShortWait, rule.Wait), variables.load}, rows...)
 }
 
 func deleteRule(rule clue.QueryRule) string {
-	return "DELETE FROM mysql_query_rules WHERE comment = " + commentOf(rule)
+	return "DELETE FROM mysql_query_rules WHERE " + rowsOf(rule)
 }
+
+// changeWait leaves a value alone that somebody else has set meanwhile.
+func changeWait(from, to time.Duration) string {
+	const sql = "UPDATE global_variables SET variable_value = '%d' WHERE variable_name = '%s' AND variable_value = '%d'"
+	return fmt.Sprintf(sql, to.Milliseconds(), waitVariable, from.Milliseconds())
+}
+
+// usualWait returns the wait that the site has set.
+func (s *proxySetup) usualWait() time.Duration {
+	if at := slices.IndexFunc(s.rules, shortensWait); at >= 0 && s.wait == ShortWait {
+		return s.rules[at].Wait
+	}
+	return s.wait
+}
+
+func shortensWait(r clue.QueryRule) bool { return r.Wait > 0 }
+
+// ErrDigestsAbort is for the releases that lose a digest's text during one reading, and abort at the next, which may
+// be that of the site's monitoring (ProxySQL issue 4399).
+var ErrDigestsAbort = refusal("reading the digests can abort ProxySQL 2.5.2 to 2.5.5")
 
 // Digests implements Proxy.
 func (p *proxySQL) Digests(ctx context.Context, user string) (all []Digest, err error) {
-	sql := fmt.Sprintf("SELECT digest, digest_text, MIN(min_time), "+
-		"SUM(CASE hostgroup WHEN %d THEN 0 ELSE count_star END) "+
-		"FROM stats_mysql_query_digest WHERE username = %s GROUP BY digest ORDER BY MAX(last_seen) DESC LIMIT 5000",
-		emptyHostgroup, quote.SQLite(user))
+	sql := "SELECT digest, digest_text, MIN(min_time) FROM stats_mysql_query_digest WHERE username = " +
+		quote.SQLite(user) + " GROUP BY digest ORDER BY MAX(last_seen) DESC LIMIT 5000"
 	err = p.withSetup(ctx, func() error {
+		if p.setup.release >= 20502 && p.setup.release <= 20505 {
+			return ErrDigestsAbort
+		}
 		all = nil
-		return p.each(ctx, sql, 4, func(r ask.Row) {
+		return p.each(ctx, sql, 3, func(r ask.Row) {
 			if digestID.MatchString(r.Raw(0)) {
 				cut := len(r.Raw(1)) >= p.setup.digestLength
-				all = append(all, Digest{r.Text(0, 20), r.Text(1, 0), cut, r.Duration(2, time.Microsecond), r.Num(3).V})
+				all = append(all, Digest{r.Text(0, 20), r.Text(1, 0), cut, r.Duration(2, time.Microsecond)})
 			}
 		})
 	})
 	return all, err
 }
 
-// HasTransactions implements Proxy.
-func (p *proxySQL) HasTransactions(ctx context.Context, user string) (has bool, err error) {
-	sql := "SELECT 1 FROM runtime_mysql_users JOIN stats_mysql_query_digest USING (username) " +
-		"WHERE transaction_persistent = 1 AND username = " + quote.SQLite(user) + " AND (digest_text LIKE 'BEGIN%' " +
-		"OR digest_text LIKE 'START TRANSACTION%' OR digest_text LIKE 'COMMIT%') LIMIT 1"
-	err = p.withSession(ctx, func() error { return p.each(ctx, sql, 1, func(ask.Row) { has = true }) })
-	return has, err
-}
-
 // ErrPendingEdits means that loading the query rules would also apply what somebody else has changed.
 var ErrPendingEdits = refusal("mysql_query_rules has edits that are not loaded, and a new rule would load them too")
 
 // CheckRules implements Proxy.
-func (p *proxySQL) CheckRules(ctx context.Context) error {
-	return p.withSetup(ctx, func() error { return p.checkRules(ctx) })
+func (p *proxySQL) CheckRules(ctx context.Context) (facts RuleFacts, err error) {
+	err = p.withSetup(ctx, func() error {
+		facts, err = p.checkRules(ctx)
+		return err
+	})
+	return facts, err
 }
 
-func (p *proxySQL) checkRules(ctx context.Context) error {
-	switch {
-	case p.setup.readOnly != "":
-		return &Error{Kind: model.FailAccess, Text: p.setup.readOnly}
-	case !p.setup.digests:
-		return refusal("mysql-query_digests is off, so a rule for one digest would match every statement")
+func (p *proxySQL) checkRules(ctx context.Context) (RuleFacts, error) {
+	const sql = "SELECT DISTINCT username FROM runtime_mysql_users WHERE transaction_persistent = 0"
+	facts := RuleFacts{Wait: p.setup.usualWait()}
+	note := func(r ask.Row) { facts.NotPersistent = append(facts.NotPersistent, r.Word(0, maxName)) }
+	if err := p.each(ctx, sql, 1, note); err != nil {
+		return facts, err
 	}
-	pending, err := p.hasPendingRules(ctx)
-	if pending {
-		return ErrPendingEdits
+	switch pending, err := p.hasPendingRules(ctx); {
+	case err != nil:
+		return facts, err
+	case !p.setup.digests:
+		return facts, refusal("mysql-query_digests is off, so a rule for one digest would match every statement")
+	case pending:
+		return facts, ErrPendingEdits
+	case p.setup.readOnly != "":
+		return facts, &Error{Kind: model.FailAccess, Text: p.setup.readOnly}
+	}
+	return facts, nil
+}
+
+// AddRule implements Proxy. The rows come first, since their comment is the way back for the wait.
+func (p *proxySQL) AddRule(ctx context.Context, rule Rule) error {
+	return p.edit(ctx, func(ctx context.Context) error {
+		// A short wait that no rule explains may have come from a peer of a ProxySQL Cluster, ahead of its rule.
+		if usual := p.setup.usualWait(); rule.Diverts && usual > ShortWait {
+			rule.Wait = usual
+		}
+		if !slices.ContainsFunc(p.setup.rules, rule.Same) {
+			if err := p.insertRule(ctx, rule); err != nil {
+				return err
+			}
+		}
+		if rule.Wait == 0 || p.setup.wait <= ShortWait {
+			return nil
+		}
+		return p.loadAlone(ctx, variables, changeWait(p.setup.wait, ShortWait))
+	})
+}
+
+func (p *proxySQL) insertRule(ctx context.Context, rule Rule) error {
+	if err := p.session.Exec(ctx, deleteRule(rule.QueryRule)); err != nil { // what an earlier try has left
+		return err
+	}
+	facts, err := p.checkRules(ctx)
+	if err := cmp.Or(err, facts.CheckPersistence(rule.User, rule.Diverts)); err != nil {
+		return err
+	}
+	err = p.execAll(ctx, rule.inserts()...)
+	if err != nil { // or the next person who loads the rules would apply a part of it
+		_ = p.session.Exec(ctx, deleteRule(rule.QueryRule))
 	}
 	return err
 }
 
-// hasPendingRules compares the two tables that the rules are loaded from with those at runtime.
-func (p *proxySQL) hasPendingRules(ctx context.Context) (pending bool, err error) {
-	edited, err := p.readRules(ctx, "mysql_query_rules")
-	if err != nil {
-		return false, err
-	}
-	running, err := p.readRules(ctx, "runtime_mysql_query_rules")
-	if err != nil {
-		return false, err
-	}
-	const only = "SELECT 1 FROM (SELECT * FROM %s EXCEPT SELECT * FROM %s)"
-	const routes, runningRoutes = "mysql_query_rules_fast_routing", "runtime_mysql_query_rules_fast_routing"
-	differences := fmt.Sprintf(only, routes, runningRoutes) + " UNION " + fmt.Sprintf(only, runningRoutes, routes)
-	err = p.each(ctx, differences, 1, func(ask.Row) { pending = true })
-	return err == nil && (pending || !slices.Equal(edited, running)), err
-}
-
-// readRules returns a line for each active rule. ProxySQL spells digests and modifiers anew when it loads them.
-func (p *proxySQL) readRules(ctx context.Context, table string) (lines []string, err error) {
-	sql := "SELECT digest, re_modifiers, * FROM " + table + " WHERE active = 1 ORDER BY rule_id"
-	const added = 2 // columns before those of the table
-	const digestColumn, modifiersColumn = added + 8, added + 12
-	err = p.session.Rows(ctx, sql, maxProxyRows, func(r ask.Row) {
-		digest, _ := strconv.ParseUint(r.Raw(0), 0, 64)
-		modifiers := strings.ToUpper(r.Raw(1))
-		caseless, global := strings.Contains(modifiers, "CASELESS"), strings.Contains(modifiers, "GLOBAL")
-		fields := []string{fmt.Sprint(digest, caseless, global)}
-		for i := added; i < len(r); i++ {
-			if i != digestColumn && i != modifiersColumn {
-				fields = append(fields, r.Raw(i))
-			}
-		}
-		lines = append(lines, strings.Join(fields, "\x00"))
-	})
-	return lines, err
-}
-
-// editRules runs work while no other galeratop loads anything. What is begun is finished, even if the context ends.
-func (p *proxySQL) editRules(ctx context.Context, work func(context.Context) error) error {
-	return p.withSession(ctx, func() (err error) {
-		p.setup = nil
-		if err := p.refreshSetup(ctx, time.Now()); err != nil {
-			return err
-		}
-		if err := p.lock(ctx); err != nil {
-			return err
-		}
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), loadTimeout)
-		defer cancel()
-		err = work(ctx)
-		p.setup = nil
-		return cmp.Or(err, p.session.Exec(ctx, "DROP TABLE IF EXISTS "+lockTable))
-	})
-}
-
-// AddRule implements Proxy.
-func (p *proxySQL) AddRule(ctx context.Context, rule *Rule) error {
-	return p.editRules(ctx, func(ctx context.Context) error {
-		statements := rule.Statements()
-		if at := slices.IndexFunc(p.setup.rules, rule.Same); at >= 0 {
-			if p.setup.rules[at].Diverts == rule.Diverts {
-				return nil // a peer of its ProxySQL Cluster has passed it on
-			}
-			statements = slices.Insert(statements, 0, deleteRule(rule.QueryRule))
-		}
-		if err := p.checkRules(ctx); err != nil {
-			return err
-		}
-		err := p.execAll(ctx, statements...)
-		if err != nil { // or the next person who loads the rules would apply a part of it
-			_ = p.session.Exec(ctx, deleteRule(rule.QueryRule))
-		}
-		return err
-	})
-}
-
-// RemoveRule implements Proxy.
+// RemoveRule implements Proxy. The rows go last, so that any console finds the rule until all is back.
 func (p *proxySQL) RemoveRule(ctx context.Context, rule clue.QueryRule) error {
-	return p.editRules(ctx, func(ctx context.Context) error {
-		if !slices.ContainsFunc(p.setup.rules, rule.Same) {
+	return p.edit(ctx, func(ctx context.Context) error {
+		at := slices.IndexFunc(p.setup.rules, rule.Same)
+		if at >= 0 {
+			rule = p.setup.rules[at]
+		}
+		if err := p.restoreWait(ctx, rule); err != nil {
+			return err
+		}
+		if at < 0 {
 			return p.session.Exec(ctx, deleteRule(rule))
 		}
-		pending, err := p.hasPendingRules(ctx)
-		switch {
-		case err != nil:
-			return err
-		case pending:
-			return p.removeBesideEdits(ctx, rule)
-		}
-		return p.execAll(ctx, Removal(rule)...)
+		return p.loadAlone(ctx, queryRules, deleteRule(rule))
 	})
 }
 
-// removeBesideEdits puts the edited tables aside, loads what runs now without the rule, and puts them back.
-func (p *proxySQL) removeBesideEdits(ctx context.Context, rule clue.QueryRule) error {
-	var useRuntime, restore []string
-	keep := make([]string, 0, 2)
-	for _, table := range []string{"mysql_query_rules", "mysql_query_rules_fast_routing"} {
-		kept := "galeratop_edited_" + strings.TrimPrefix(table, "mysql_")
-		keep = append(keep, "CREATE TABLE "+kept+" AS SELECT * FROM "+table)
-		useRuntime = append(useRuntime, "DELETE FROM "+table, "INSERT INTO "+table+" SELECT * FROM runtime_"+table)
-		restore = append(restore, "DELETE FROM "+table, "INSERT INTO "+table+" SELECT * FROM "+kept, "DROP TABLE "+kept)
+// restoreWait leaves that to the last of several diversions.
+func (p *proxySQL) restoreWait(ctx context.Context, rule clue.QueryRule) error {
+	needsIt := func(other clue.QueryRule) bool { return shortensWait(other) && !other.Same(rule) }
+	if !shortensWait(rule) || slices.ContainsFunc(p.setup.rules, needsIt) {
+		return nil
 	}
-	if err := p.execAll(ctx, keep...); err != nil {
-		return err
+	if p.setup.wait != ShortWait { // the short wait may have been set, and not loaded
+		return p.session.Exec(ctx, changeWait(ShortWait, rule.Wait))
 	}
-	err := p.execAll(ctx, append(useRuntime, Removal(rule)...)...)
-	return cmp.Or(err, p.execAll(ctx, append(restore, deleteRule(rule))...))
+	return p.loadAlone(ctx, variables, changeWait(ShortWait, rule.Wait))
 }
 
-// Hits implements Proxy. The rows that only mark a statement would count it twice.
+// Hits implements Proxy.
 func (p *proxySQL) Hits(ctx context.Context, rule clue.QueryRule) (hits model.Num, err error) {
 	sql := "SELECT SUM(hits) FROM stats_mysql_query_rules JOIN runtime_mysql_query_rules USING (rule_id) " +
-		"WHERE replace_pattern IS NULL AND comment = " + commentOf(rule)
+		"WHERE apply = 1 AND " + rowsOf(rule)
 	err = p.withSession(ctx, func() error { return p.each(ctx, sql, 1, func(r ask.Row) { hits = r.Num(0) }) })
 	return hits, err
 }

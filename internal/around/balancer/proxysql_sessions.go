@@ -32,9 +32,6 @@ type Session struct {
 	inTransaction bool
 }
 
-// IsDiverted reports whether a query rule of galeratop lets the client wait for a server that does not exist.
-func (s Session) IsDiverted() bool { return s.hostgroup == emptyHostgroup }
-
 func (s *Session) isUnused() bool { return s.idle && s.time >= clue.LeastIdle && !s.inTransaction }
 
 // Sessions implements Proxy.

@@ -59,6 +59,9 @@ type proxySetup struct {
 
 	digests, multiplexes bool // mysql-query_digests and mysql-multiplexing
 	digestLength         int
+	wait                 time.Duration // see waitVariable
+	release              model.Release
+	editsAside           bool // see editedPrefix
 }
 
 const (
@@ -80,9 +83,6 @@ func (p *proxySQL) refreshSetup(ctx context.Context, now time.Time) error {
 			weights: map[proxyKey]int64{}, limits: map[proxyKey]int64{}, roles: map[int64]model.PoolRole{},
 		}
 		if err := p.readSetup(ctx, setup); err != nil {
-			return err
-		}
-		if err := p.readRuleTexts(ctx, setup.rules); err != nil {
 			return err
 		}
 		p.setup = setup
@@ -107,8 +107,10 @@ func (p *proxySQL) readSetup(ctx context.Context, s *proxySetup) error {
 			"hostgroup_id, hostname, port, weight, comment, max_connections",
 			"runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addServer,
 		},
-		{"comment, username, digest, delay, destination_hostgroup", ownRules, s.addOwnRule},
+		{"comment, username, digest, destination_hostgroup", ownRules, s.addOwnRule},
 		{"variable_name, variable_value", "runtime_global_variables WHERE variable_name LIKE 'mysql-%'", s.addVariable},
+		{"variable_name, variable_value", "global_variables WHERE variable_name = 'admin-version'", s.addVariable},
+		{"name", setAsideTables, func(ask.Row) { s.editsAside = true }},
 		{
 			"hostgroup_id, hostname, port", "mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'",
 			func(r ask.Row) { s.removed = append(s.removed, proxyKeyOf(r)) },
@@ -141,6 +143,10 @@ func (s *proxySetup) addVariable(r ask.Row) {
 		s.multiplexes = r.Raw(1) == "true"
 	case "mysql-query_digests_max_digest_length":
 		s.digestLength = int(r.Num(1).V)
+	case waitVariable:
+		s.wait = r.Duration(1, time.Millisecond)
+	case "admin-version":
+		s.release = model.ParseRelease(r.Raw(1))
 	}
 }
 

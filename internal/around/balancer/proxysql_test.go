@@ -453,3 +453,12 @@ func TestAFullPoolOfProxySQLNamesWhatOccupiesIt(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestDigestsAreNotReadWhereThatCanAbortProxySQL(t *testing.T) {
+	version := standin.Row{"variable_name": "admin-version", "variable_value": "2.5.5-10-g195bd70"}
+	p := standin.StartProxySQL(t, standin.RemoteAdmin, map[string][]standin.Row{"global_variables": {version}})
+	proxy := balancer.Proxies([]balancer.Client{clientOf(t, p.Settings())})[0]
+	if _, err := proxy.Digests(t.Context(), "shop"); !errors.Is(err, balancer.ErrDigestsAbort) {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}

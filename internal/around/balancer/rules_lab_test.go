@@ -1,8 +1,14 @@
 package balancer_test
 
 import (
+	"cmp"
+	"context"
 	"database/sql"
 	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -11,13 +17,14 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 )
 
-const search, errRefused = "SELECT v FROM t WHERE v = ?", 1148
+const search, asText, errTimeout = "SELECT v FROM t WHERE v = ?", "SELECT v FROM t WHERE v = 2", 9001
 
 // ruleSite is a ProxySQL whose own first rule sends SELECTs to hostgroup 20, and ends the matching.
 type ruleSite struct {
@@ -55,15 +62,45 @@ func (s *ruleSite) send(statement string, arguments ...any) error {
 	return err
 }
 
-func (s *ruleSite) ruleFor(text string, delay time.Duration) *balancer.Rule {
+func (s *ruleSite) ruleFor(text string, diverts bool) balancer.Rule {
 	cluster.Must(s.t, s.send(text, 1))
 	digests, err := s.client.Digests(s.t.Context(), "shop")
 	at := slices.IndexFunc(digests, func(d balancer.Digest) bool { return d.Text == text })
 	if at < 0 {
 		s.t.Fatalf("%q has no digest among %v: %v", text, digests, err)
 	}
-	own := clue.QueryRule{By: "o'dba@ops1", User: "shop", Until: time.Now().Truncate(time.Second)}
-	return &balancer.Rule{QueryRule: own, Digests: []string{digests[at].ID}, Delay: delay}
+	own := clue.QueryRule{
+		By: "o'dba@ops1", User: "shop", Until: time.Now().Truncate(time.Second), Diverts: diverts, Text: text,
+	}
+	return balancer.Rule{QueryRule: own, Digests: []string{digests[at].ID}}
+}
+
+// session returns a connection that has run some statements.
+func (s *ruleSite) session(statements ...string) *sql.Conn {
+	conn, err := s.app.Conn(s.t.Context())
+	cluster.Must(s.t, err)
+	s.t.Cleanup(func() { _ = conn.Close() })
+	for _, statement := range statements {
+		_, err := conn.ExecContext(s.t.Context(), statement)
+		cluster.Must(s.t, err)
+	}
+	return conn
+}
+
+// state has all that a rule may change, in memory and at runtime.
+func (s *ruleSite) state() string {
+	var all strings.Builder
+	for _, from := range []string{
+		"mysql_query_rules ORDER BY rule_id", "mysql_query_rules_fast_routing",
+		"global_variables WHERE variable_name LIKE 'mysql-%' ORDER BY variable_name",
+	} {
+		fmt.Fprintln(&all, s.Rows(from), s.Rows("runtime_"+from))
+	}
+	return fmt.Sprint(all.String(), s.Rows("sqlite_master WHERE name LIKE 'galeratop_pending%'"))
+}
+
+func (s *ruleSite) wait() string {
+	return s.Rows("runtime_global_variables WHERE variable_name = 'mysql-connect_timeout_server_max'")[0]["variable_value"]
 }
 
 func TestQueryRulesOnARealProxySQL(t *testing.T) {
@@ -71,10 +108,13 @@ func TestQueryRulesOnARealProxySQL(t *testing.T) {
 	n := cluster.Start(t, 1).Node(1)
 	cluster.Must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.t (id SERIAL, v INT)"))
 	for name, run := range map[string]func(*testing.T, *cluster.Node){
-		"a refusal comes first, and is removed":    refusesAndRemoves,
-		"a delay keeps the routing":                delays,
+		"a rollback leaves no half":                rollsBack,
 		"a diversion lets transactions through":    diverts,
+		"the last diversion restores the wait":     restoresWait,
+		"fast routing goes on":                     keepsFastRouting,
 		"pending edits stay pending":               leavesEdits,
+		"a removal can be cut at any statement":    survivesCuts,
+		"transactions that can move get no rule":   needsPersistence,
 		"without digests it would match all":       needsDigests,
 		"the peers of a cluster take it over":      reachesPeers,
 		"only sessions that are unused are closed": endsUnused,
@@ -83,149 +123,197 @@ func TestQueryRulesOnARealProxySQL(t *testing.T) {
 	}
 }
 
-func refusesAndRemoves(t *testing.T, n *cluster.Node) {
+func rollsBack(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	rule := s.ruleFor(search, 0)
-	prepared, err := s.app.PrepareContext(t.Context(), search)
-	cluster.Must(t, err)
-	defer func() { _ = prepared.Close() }()
+	rule, before := s.ruleFor(search, false), s.state()
 	s.Admin(t, rule.Statements()...) // as a person would
 	cluster.Must(t, s.client.AddRule(t.Context(), rule))
-	if _, err := prepared.ExecContext(t.Context(), 2); err != nil {
-		t.Errorf("want what was prepared before to run, since its refusal crashes ProxySQL: %v", err)
-	}
-	for kind, err := range map[string]error{
-		"as text": s.send("/* web */ SELECT v FROM t WHERE v = 2"), "prepared now": s.send(search, 2),
+	const first, second = "INSERT INTO t (v) VALUES (77)", "INSERT INTO t (v) VALUES (78)"
+	for _, begin := range [][]string{
+		{"BEGIN"}, {"SET autocommit = 0"}, {"SET @tenant = 7", "BEGIN"}, {"SET sql_mode = 'ORACLE'", "START TRANSACTION"},
 	} {
-		if !ask.IsServerError(err, errRefused) || !strings.Contains(err.Error(), "galeratop") {
-			t.Errorf("%s: want a refusal that names galeratop, got %v", kind, err)
+		for _, text := range []string{asText, "/* web */ SELECT v\nFROM t WHERE v = 2;"} {
+			conn := s.session(append(begin, first)...)
+			if _, err := conn.ExecContext(t.Context(), text); err == nil {
+				t.Errorf("after %q, %q has run", begin, text)
+			}
+			for _, rest := range []string{second, "COMMIT", "BEGIN"} { // it ignores the error
+				_, _ = conn.ExecContext(t.Context(), rest)
+			}
 		}
 	}
-	cluster.Must(t, s.send("SELECT v FROM t WHERE id = 2"))
-	open, err := s.app.BeginTx(t.Context(), nil)
-	cluster.Must(t, err)
-	_, err = open.ExecContext(t.Context(), "INSERT INTO t (v) VALUES (77)")
-	_, refused := open.ExecContext(t.Context(), "SELECT v FROM t WHERE v = 2")
-	cluster.Must(t, errors.Join(err, open.Commit()))
-	var half int
-	cluster.Must(t, s.app.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM t WHERE v = 77").Scan(&half))
-	if refused == nil || half != 1 {
-		t.Errorf("the plan says that a refusal leaves the transaction open: %v, and %d rows", refused, half)
+	// The client of MariaDB reconnects by itself.
+	host, port, _ := net.SplitHostPort(s.Clients)
+	client := exec.CommandContext(t.Context(), "mariadb", "--no-defaults", "--reconnect", "--force",
+		"-h"+host, "-P"+port, "-ushop", "-pshop", "shop")
+	client.Stdin = strings.NewReader("BEGIN; " + first + "; " + asText + "; BEGIN; BEGIN; COMMIT; SELECT 'again';")
+	if said, _ := client.CombinedOutput(); !strings.Contains(string(said), "again\nagain") {
+		t.Errorf("want a client that has reconnected, got %s", said)
 	}
-	colleague := clientOf(t, s.Settings())
-	found := mustRead(t, colleague).Found.Rules
-	if len(found) != 1 || !found[0].Same(rule.QueryRule) || found[0].Text == "" {
+	if halves := actiontest.Scalar(t, n, "SELECT COUNT(*) FROM shop.t WHERE v IN (77, 78)"); halves != "0" {
+		t.Errorf("%s rows of transactions that were rolled back are there", halves)
+	}
+	if _, err := s.session("BEGIN").ExecContext(t.Context(), search, 2); err != nil {
+		t.Errorf("want a statement with parameters left alone, got %v", err)
+	}
+	found := mustRead(t, clientOf(t, s.Settings())).Found.Rules
+	if len(found) != 1 || !found[0].Same(rule.QueryRule) || found[0].Text != search {
 		t.Errorf("a colleague finds %v, want %v with its statement", found, rule.QueryRule)
 	}
 	if saved := s.Rows("disk.mysql_query_rules"); len(saved) != 3 {
 		t.Errorf("the disk has %d rules, want the site's 3", len(saved))
 	}
 	s.Admin(t, balancer.Removal(rule.QueryRule)...)
-	cluster.Must(t, s.send(search, 2))
-	if hits, err := s.client.Hits(t.Context(), rule.QueryRule); hits.Known || len(mustRead(t, colleague).Found.Rules) > 0 {
+	if hits, err := s.client.Hits(t.Context(), rule.QueryRule); hits.Known || s.state() != before {
 		t.Errorf("want the rule gone: %v, %v", hits, err)
 	}
 }
 
-func delays(t *testing.T, n *cluster.Node) {
-	s := startRuleSite(t, n)
-	rule := s.ruleFor(search, 300*time.Millisecond)
-	cluster.Must(t, s.client.AddRule(t.Context(), rule))
-	began := time.Now()
-	cluster.Must(t, s.send("SELECT v FROM t WHERE v = 2"))
-	routed := s.Rows("stats_mysql_query_digest WHERE digest = '" + rule.Digests[0] + "' AND hostgroup <> 20")
-	if time.Since(began) < rule.Delay || len(routed) > 0 {
-		t.Errorf("want it delayed, and in its own hostgroup: %v, %v", time.Since(began), routed)
-	}
-}
-
 func diverts(t *testing.T, n *cluster.Node) {
-	const errTimeout, asText = 9001, "SELECT v FROM t WHERE v = 2"
+	const errLocked, unparsed = 9006, "SET @tenant = (SELECT 7)"
 	s := startRuleSite(t, n)
-	s.Admin(t, "SET mysql-connect_timeout_server_max = 500", "LOAD MYSQL VARIABLES TO RUNTIME")
-	rule := s.ruleFor(search, 0)
-	rule.Diverts = true
-	if has, err := s.client.HasTransactions(t.Context(), "shop"); has || err != nil {
-		t.Errorf("want no transactions yet, got %v, %v", has, err)
-	}
+	rule := s.ruleFor(search, true)
 	prepared, err := s.app.PrepareContext(t.Context(), search)
 	cluster.Must(t, err)
 	defer func() { _ = prepared.Close() }()
 	cluster.Must(t, s.client.AddRule(t.Context(), rule))
-	ended := func() int64 {
-		digests, err := s.client.Digests(t.Context(), "shop")
-		cluster.Must(t, err)
-		return digests[slices.IndexFunc(digests, func(d balancer.Digest) bool { return d.Text == search })].Ended
-	}
-	before := ended()
 	_, ofPrepared := prepared.ExecContext(t.Context(), 2)
 	for _, err := range []error{ofPrepared, s.send(asText), s.send(search, 2)} {
-		if !ask.IsServerError(err, errTimeout) || ended() != before {
-			t.Errorf("want a timeout that is not counted as a copy, got %v, and %d more", err, ended()-before)
+		if !ask.IsServerError(err, errTimeout) || s.wait() != "500" {
+			t.Errorf("want a timeout after 500 ms, got %v after %s", err, s.wait())
 		}
 	}
-	timedOut, seen := make(chan error, 1), false
-	go func() { timedOut <- s.send(asText) }()
-	for len(timedOut) == 0 {
-		sessions, err := s.client.Sessions(t.Context())
-		cluster.Must(t, err)
-		seen = seen || slices.ContainsFunc(sessions, balancer.Session.IsDiverted)
+	if _, err := s.session(unparsed).ExecContext(t.Context(), asText); !ask.IsServerError(err, errLocked) {
+		t.Errorf("a session that is locked to its hostgroup gets %v, want error %d", err, errLocked)
 	}
-	if !seen {
-		t.Errorf("want a session that is diverted, until it gets %v", <-timedOut)
+	const write = "INSERT INTO t (v) VALUES (1)"
+	for _, begin := range [][]string{
+		{"BEGIN"}, {unparsed, "BEGIN", write}, {"SET autocommit = 0", write}, {"SET autocommit = 0", "SELECT id FROM t"},
+	} {
+		open := s.session(begin...)
+		_, errText := open.ExecContext(t.Context(), asText)
+		_, errPrepared := open.ExecContext(t.Context(), search, 2)
+		if err := errors.Join(errText, errPrepared); err != nil {
+			t.Errorf("after %q, want the transaction left alone, got %v", begin, err)
+		}
 	}
-	open, err := s.app.BeginTx(t.Context(), nil)
-	cluster.Must(t, err)
-	_, errText := open.ExecContext(t.Context(), asText)
-	_, errPrepared := open.ExecContext(t.Context(), search, 2)
-	cluster.Must(t, errors.Join(errText, errPrepared, open.Commit()))
-	if has, err := s.client.HasTransactions(t.Context(), "shop"); !has || ended() == before {
-		t.Errorf("want the transaction and its copies counted, got %v, %v", has, err)
-	}
-	rule.Diverts = false
+}
+
+func restoresWait(t *testing.T, n *cluster.Node) {
+	s := startRuleSite(t, n)
+	s.Admin(t, "SET mysql-connect_timeout_server_max = 7000", "LOAD MYSQL VARIABLES TO RUNTIME")
+	rule, other, before := s.ruleFor(search, true), s.ruleFor("SELECT id FROM t WHERE v = ?", true), s.state()
+	other.By = "colleague@ops2"
+	late := balancer.Proxies([]balancer.Client{clientOf(t, s.Settings())})[0]
 	cluster.Must(t, s.client.AddRule(t.Context(), rule))
-	found := mustRead(t, s.client).Found.Rules
-	if err := s.send(asText); !ask.IsServerError(err, errRefused) || len(found) != 1 || found[0].Diverts {
-		t.Errorf("want a refusal in place of the diversion, got %v and %v", err, found)
+	facts, err := late.CheckRules(t.Context())
+	other.Wait = facts.Wait
+	cluster.Must(t, errors.Join(err, late.AddRule(t.Context(), other), late.RemoveRule(t.Context(), rule.QueryRule)))
+	if s.wait() != "500" {
+		t.Errorf("the wait is %s while a diversion is left, want 500", s.wait())
 	}
-	rule.Diverts = true
-	cluster.Must(t, s.client.AddRule(t.Context(), rule))
-	if err := s.send(asText); !ask.IsServerError(err, errTimeout) {
-		t.Errorf("want the diversion back, got %v", err)
+	s.Admin(t, balancer.Removal(mustRead(t, s.client).Found.Rules[0])...)
+	if s.state() != before {
+		t.Errorf("want all as it was; the wait is %s", s.wait())
+	}
+}
+
+func keepsFastRouting(t *testing.T, n *cluster.Node) {
+	for _, diverts := range []bool{true, false} {
+		s := startRuleSite(t, n)
+		rule := s.ruleFor(search, diverts)
+		s.Admin(t, "DELETE FROM mysql_query_rules", "LOAD MYSQL QUERY RULES TO RUNTIME",
+			"INSERT INTO mysql_query_rules_fast_routing VALUES ('shop', 'shop', 0, 20, '')", "LOAD MYSQL QUERY RULES TO RUNTIME")
+		cluster.Must(t, errors.Join(s.client.AddRule(t.Context(), rule), s.send("DO 7")))
+		routed := s.Rows("stats_mysql_query_digest WHERE digest_text = 'DO ?' AND hostgroup = 20")
+		if err := s.send(asText); err == nil || len(routed) != 1 {
+			t.Errorf("want the statement held back, and another one routed fast; got %v and %v", err, routed)
+		}
+	}
+}
+
+var pendingEdits = []string{
+	"UPDATE mysql_query_rules SET active = 1 WHERE rule_id = 3",
+	"DELETE FROM mysql_query_rules WHERE rule_id = 2",
+	"UPDATE mysql_query_rules SET destination_hostgroup = 10 WHERE rule_id = 1",
+	"INSERT INTO mysql_query_rules_fast_routing VALUES ('shop', 'shop', 0, 20, '')",
+	"SET mysql-max_connections = 77",
+}
+
+// cutting is a connection that is lost at a write.
+type cutting struct {
+	net.Conn
+	writesLeft *int
+}
+
+func (c cutting) Write(data []byte) (int, error) {
+	if *c.writesLeft--; *c.writesLeft < 0 {
+		return 0, errors.Join(io.ErrClosedPipe, c.Close())
+	}
+	return c.Conn.Write(data)
+}
+
+func survivesCuts(t *testing.T, n *cluster.Node) {
+	s := startRuleSite(t, n)
+	rule, saved := s.ruleFor(search, true), []string{"LOAD MYSQL QUERY RULES FROM DISK", "SET mysql-max_connections = 10000"}
+	s.Admin(t, saved[1], "LOAD MYSQL VARIABLES TO RUNTIME")
+	s.Admin(t, pendingEdits...)
+	want := s.state()
+	for writes, err := 0, io.EOF; err != nil; writes++ {
+		s.Admin(t, saved...)
+		cluster.Must(t, s.client.AddRule(t.Context(), rule))
+		s.Admin(t, pendingEdits...)
+		settings, left := s.Settings(), writes
+		settings.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, network, address)
+			return cutting{conn, &left}, err
+		}
+		err = balancer.Proxies([]balancer.Client{clientOf(t, settings)})[0].RemoveRule(t.Context(), rule.QueryRule)
+		s.Admin(t, "DROP TABLE IF EXISTS galeratop_is_loading") // or the next would wait for it
+		colleague := balancer.Proxies([]balancer.Client{clientOf(t, s.Settings())})[0]
+		if found := mustRead(t, colleague).Found; len(found.Rules) > 0 || found.EditsAside {
+			cluster.Must(t, colleague.RemoveRule(t.Context(), cmp.Or(found.Rules...)))
+		}
+		colleague.Close()
+		if got := s.state(); got != want {
+			t.Fatalf("after a cut at write %d, and what a colleague is offered:\n%s\nwant\n%s", writes, got, want)
+		}
+	}
+}
+
+func needsPersistence(t *testing.T, n *cluster.Node) {
+	s := startRuleSite(t, n)
+	s.Admin(t, "UPDATE mysql_users SET transaction_persistent = 0", "LOAD MYSQL USERS TO RUNTIME")
+	for _, diverts := range []bool{true, false} {
+		if err := s.client.AddRule(t.Context(), s.ruleFor(search, diverts)); err == nil {
+			t.Error("want a refusal")
+		}
 	}
 }
 
 func leavesEdits(t *testing.T, n *cluster.Node) {
-	for _, edit := range []string{
-		"UPDATE mysql_query_rules SET active = 1 WHERE rule_id = 3",
-		"DELETE FROM mysql_query_rules WHERE rule_id = 2",
-		"UPDATE mysql_query_rules SET destination_hostgroup = 10 WHERE rule_id = 1",
-		"INSERT INTO mysql_query_rules_fast_routing VALUES ('shop', 'shop', 0, 20, '')",
-	} {
-		s := startRuleSite(t, n)
-		running := func() int {
-			return len(s.Rows("runtime_mysql_query_rules_fast_routing")) +
-				len(s.Rows("runtime_mysql_query_rules WHERE IFNULL(destination_hostgroup, 20) = 20"))
-		}
-		rule, other := s.ruleFor(search, 0), s.ruleFor("SELECT id FROM t WHERE v = ?", 0)
+	for _, edit := range pendingEdits {
+		s, twin := startRuleSite(t, n), startRuleSite(t, n)
+		rule, other := s.ruleFor(search, true), s.ruleFor("SELECT id FROM t WHERE v = ?", true)
 		other.By = "colleague@ops2"
 		cluster.Must(t, s.client.AddRule(t.Context(), rule))
 		s.Admin(t, edit)
-		if err := s.client.AddRule(t.Context(), other); !errors.Is(err, balancer.ErrPendingEdits) {
-			t.Errorf("%s: want a refusal, got %v", edit, err)
+		twin.Admin(t, edit)
+		err := s.client.AddRule(t.Context(), other)
+		if errors.Is(err, balancer.ErrPendingEdits) != strings.Contains(edit, "mysql_query_rules") {
+			t.Errorf("%s: want a refusal only beside edits of the rules, got %v", edit, err)
 		}
 		cluster.Must(t, s.client.RemoveRule(t.Context(), rule.QueryRule))
-		cluster.Must(t, s.send(search, 2))
-		stillPending := errors.Is(s.client.CheckRules(t.Context()), balancer.ErrPendingEdits)
-		if ours := s.Rows("mysql_query_rules WHERE rule_id < 0"); running() != 2 || !stillPending || len(ours) > 0 {
-			t.Errorf("%s: %d rules run, the edit is pending: %v, and %v is left", edit, running(), stillPending, ours)
+		cluster.Must(t, errors.Join(s.client.RemoveRule(t.Context(), other.QueryRule), s.send(search, 2)))
+		if got := strings.ReplaceAll(s.state(), s.Clients, twin.Clients); got != twin.state() {
+			t.Errorf("%s: got\n%s\nwant\n%s", edit, got, twin.state())
 		}
 	}
 }
 
 func needsDigests(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	rule := s.ruleFor(search, 0)
+	rule := s.ruleFor(search, true)
 	s.Admin(t, "SET mysql-query_digests = 'false'", "LOAD MYSQL VARIABLES TO RUNTIME")
 	if err := s.client.AddRule(t.Context(), rule); err == nil {
 		t.Error("want a refusal")
@@ -236,7 +324,7 @@ func needsDigests(t *testing.T, n *cluster.Node) {
 func reachesPeers(t *testing.T, n *cluster.Node) {
 	s, peer := startRuleSite(t, n), startRuleSite(t, n)
 	proxysql.Join(s.ProxySQL, peer.ProxySQL)
-	rule := s.ruleFor(search, 0)
+	rule := s.ruleFor(search, true)
 	awaitSaved := func(want int) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); len(peer.Rows("disk.mysql_query_rules WHERE rule_id < 0")) != want; {
@@ -251,20 +339,16 @@ func reachesPeers(t *testing.T, n *cluster.Node) {
 	cluster.Must(t, peer.client.AddRule(t.Context(), rule))
 	cluster.Must(t, s.client.RemoveRule(t.Context(), rule.QueryRule))
 	awaitSaved(0)
+	for end := time.Now().Add(time.Minute); peer.wait() != "10000"; time.Sleep(200 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("the peer still waits %s ms", peer.wait())
+		}
+	}
 }
 
 func endsUnused(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	session := func(statements ...string) *sql.Conn {
-		conn, err := s.app.Conn(t.Context())
-		cluster.Must(t, err)
-		t.Cleanup(func() { _ = conn.Close() })
-		for _, statement := range statements {
-			_, err := conn.ExecContext(t.Context(), statement)
-			cluster.Must(t, err)
-		}
-		return conn
-	}
+	session := s.session
 	leaked, begun := session("SET @v = 1", "SELECT @v"), session("BEGIN")
 	busy := session("SET @v = 1")
 	go func() { _, _ = busy.ExecContext(t.Context(), "DO SLEEP(60)") }()

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -37,3 +38,6 @@ func LeakingHost(unused map[string]int) string {
 	mostFirst := func(a, b string) int { return cmp.Or(unused[b]-unused[a], cmp.Compare(a, b)) }
 	return cmp.Or(slices.SortedFunc(maps.Keys(unused), mostFirst)...)
 }
+
+// Young is the age under which copies are taken to recur: once they are killed, new ones take their place.
+const Young = 30 * time.Second

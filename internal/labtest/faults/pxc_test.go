@@ -167,7 +167,7 @@ func stormOnPXC(t *testing.T, c *cluster.Cluster) {
 	survey := sweep.Look(t.Context(), console.Runner, hint)
 	plan := survey.Plan(console.Latest(), actions.Session{}, sweep.Order{Lasts: 6 * time.Second})
 	result, _ := console.RunPlan(plan)
-	if status, _ := sweep.StatusOf(plan); result.Stage != actions.Done || status.Killed < 2*copies {
+	if status, _ := sweep.TallyOf(plan); result.Stage != actions.Done || status.Killed < 2*copies {
 		t.Errorf("want each client hit again and again: %+v", result)
 	}
 	t.Log(result.Text)

@@ -6,12 +6,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/source"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,10 +24,10 @@ func (c *Site) ownLimits() source.Source {
 		ID: "own-limits", What: "the accounts that galeratop has limited", ForCluster: true,
 		Applies: func(j source.Job) bool { return !j.AllUnreachable() }, Every: 5 * time.Second, Timeout: timeout,
 		Read: func(ctx context.Context, j source.Job, known *[]clue.AccountLimit) error {
-			var stored *sweep.StoredLimits
+			var stored *accountlimit.StoredLimits
 			var err error
 			unfiled := !noneStood.Load()
-			if !disk.Try(statefile.Patience, func() { stored, err = sweep.ReadLimits(c.StateDir, j.Snapshot, unfiled) }) {
+			if !disk.Try(statefile.Patience, func() { stored, err = accountlimit.ReadLimits(c.StateDir, j.Snapshot, unfiled) }) {
 				return source.ErrStateHangs
 			}
 			if err != nil {

@@ -49,7 +49,9 @@ var schema = map[string]string{
 	"mysql_replication_hostgroups": "writer_hostgroup reader_hostgroup",
 	"mysql_users":                  "username default_hostgroup",
 	"mysql_query_rules": "active match_digest match_pattern destination_hostgroup " +
-		"comment username digest delay",
+		"comment username digest",
+	"global_variables":            "variable_name variable_value",
+	"sqlite_master":               "name",
 	"runtime_global_variables":    "variable_name variable_value",
 	"stats_mysql_global":          "Variable_Name Variable_Value",
 	"scheduler":                   "id active filename",

@@ -1,17 +1,81 @@
-package sweep
+// Package accountlimit limits the connections of an account that overloads the cluster, and lifts that limit.
+package accountlimit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 )
+
+// Survey is the load of an account, with what its limit depends on.
+type Survey struct {
+	*sweep.Survey
+	// Accounts have the name of the user.
+	Accounts []Account
+
+	globalLimit int64 // the lowest max_user_connections of any node; 0 for none
+	definers    []string
+}
+
+// Look reads the nodes of a hint, which must name the user.
+func Look(ctx context.Context, r *actions.Runner, hint sweep.Selector) *Survey {
+	var v Survey
+	var mutex sync.Mutex
+	v.Survey = sweep.Look(ctx, r, hint, func(ctx context.Context, s *ask.Session) error {
+		var one Survey
+		err := one.read(ctx, s, hint.User)
+		mutex.Lock()
+		defer mutex.Unlock()
+		v.add(&one)
+		return err
+	})
+	return &v
+}
+
+func (v *Survey) read(ctx context.Context, s *ask.Session, user string) (err error) {
+	if v.globalLimit, err = readGlobalLimit(ctx, s); err != nil {
+		return err
+	}
+	if v.Accounts, err = readAccounts(ctx, s, user); ask.Broken(err) { // without them, a limit is refused
+		return err
+	}
+	const sql = "SELECT DISTINCT DEFINER FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER'"
+	err = s.Each(ctx, sql, 1, func(r ask.Row) { v.definers = append(v.definers, r.Text(0, 400)) })
+	if ask.Broken(err) {
+		return err
+	}
+	return nil
+}
+
+// add adds what one node has told.
+func (v *Survey) add(one *Survey) {
+	v.definers = append(v.definers, one.definers...)
+	if one.Accounts != nil {
+		v.Accounts = one.Accounts
+	}
+	if one.globalLimit != 0 {
+		v.globalLimit = min(cmp.Or(v.globalLimit, one.globalLimit), one.globalLimit)
+	}
+}
+
+// inRoutine reports whether a copy may name the definer of a routine or trigger in place of the client. It then has
+// the host of that account, which is often a pattern.
+func (v *Survey) inRoutine() bool {
+	return slices.ContainsFunc(v.Clients, func(client string) bool {
+		host := model.WithoutPort(client)
+		return strings.ContainsAny(host, "%/") || slices.Contains(v.definers, v.User+"@"+host)
+	})
+}
 
 // Account is a row of mysql.user. The process list does not tell apart the accounts of one name.
 type Account struct {
@@ -42,7 +106,7 @@ func alterUser(l clue.AccountLimit, to int64) string {
 
 // change replaces a limit, unless somebody else has, and reads it back.
 func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, from, to int64) actions.Outcome {
-	ctx, cancel := context.WithTimeout(ctx, patience+actions.ApplyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, sweep.Patience+actions.ApplyTimeout)
 	defer cancel()
 	n := r.Runner.Latest().Node(r.Plan.Steps[step].Node)
 	var link *actions.Link
@@ -55,7 +119,7 @@ func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, 
 	}
 	switch unchanged, err := is(from); {
 	case err != nil:
-		return notRun(err)
+		return actions.NotRun(err)
 	case !unchanged:
 		const text = "The statement was not run, since somebody has changed the account meanwhile."
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: text}
@@ -74,9 +138,4 @@ func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, 
 		out.Stage, out.Text = actions.NotYet, "The statement was sent, but the server does not show the new limit yet."
 	}
 	return out
-}
-
-func notRun(err error) actions.Outcome {
-	text := prose.Join("The statement was not run.", model.Printable(err.Error(), 300))
-	return actions.Outcome{Stage: actions.Wrong, Text: text}
 }

@@ -1,4 +1,4 @@
-package sweep
+package accountlimit
 
 import (
 	"cmp"
@@ -14,10 +14,10 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -31,13 +31,27 @@ const (
 	codeReplicates = "cluster-replicates"
 )
 
+func init() {
+	actions.Register(
+		&actions.Action{ID: clue.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
+		&actions.Action{ID: clue.LiftLimit, Replan: replanLift, Execute: executeLift},
+	)
+}
+
+// job is the subject of a plan that sets a limit.
+type job struct {
+	*sweep.Kills
+	survey *Survey
+	limit  int64
+}
+
 // Limits returns the limits to choose from. The first leaves half of the cores, or most connections, to others.
 func (v *Survey) Limits() []int64 {
 	if v.Idle {
-		each := int64(max(v.connections/max(len(v.Nodes), 1)/8, 1))
+		each := int64(max(v.Connections/max(len(v.Nodes), 1)/8, 1))
 		return []int64{each, 2 * each, 4 * each}
 	}
-	half := int64(max(v.cores/2, 1))
+	half := int64(max(v.Cores/2, 1))
 	return []int64{half, 4 * half, 16 * half}
 }
 
@@ -51,10 +65,11 @@ func (v *Survey) changes(limit int64) (all []clue.AccountLimit) {
 	return all
 }
 
-// PlanLimit returns the plan to limit the account, and to close its connections above the limit.
-func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int64) *actions.Plan {
-	p := v.newPlan(s, session, &job{Survey: v, limit: limit})
-	p.Action, p.Word = clue.LimitAccount, cmp.Or(p.Cluster, p.Word)
+// Plan returns the plan to limit the account, and to close its connections above the limit.
+func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *actions.Plan {
+	p := v.NewPlan(s, session)
+	p.Action, p.Subject = clue.LimitAccount, &job{v.KillsAbove(int(limit)), v, limit}
+	p.Word = cmp.Or(p.Cluster, p.Word)
 	p.Title = "Limit " + mark.User(v.User) + " to " + phrase.Count(int(limit), "connection") + " on each node"
 	if own := checkOwnHistory(s); own.Verdict != actions.Met {
 		p.Reject(actions.NewRefusal(codeReplicates, own.Evidence+". Kill the statement instead"))
@@ -66,19 +81,19 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf(text, v.globalLimit)))
 	}
 	addAlters(p, s, v.Nodes, changes, func(l clue.AccountLimit) int64 { return l.Limit })
-	v.checkKills(s, p, p.Steps...)
-	closing := v.step(s, "KILL CONNECTION for those above the limit that are idle without a transaction")
+	v.CheckKills(s, p, p.Steps...)
+	closing := v.Step(s, "KILL CONNECTION for those above the limit that are idle without a transaction")
 	if !v.Idle {
-		closing.Text += ", or run statement " + v.digest()
+		closing.Text += ", or run statement " + v.Digest()
 	}
 	closing.Target = len(p.Steps)
 	p.Steps = append(p.Steps, closing)
 	const has = "The account has %s on %s now."
-	p.Effects = []string{fmt.Sprintf(has, phrase.Count(v.connections, "connection"), v.nodeNames(s))}
+	p.Effects = []string{fmt.Sprintf(has, phrase.Count(v.Connections, "connection"), v.NodeNames(s))}
 	risk.Add(p, "Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
-	v.addRollback(p)
+	v.AddRollback(p)
 	addReach(p, s)
-	risk.AddUnknown(p, idleUnknown)
+	risk.AddUnknown(p, sweep.IdleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
 			"warning, and the key a lifts it. To lift it by hand, run: " +
@@ -116,10 +131,10 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 	ours := func(n *model.Node) bool { return n.Sample.Server.User == v.User }
 	odd := func(a Account) bool { return !quote.IsPlain(v.User + a.Host) }
 	switch {
-	case v.routine, v.Call != culprit.NoSign:
+	case v.inRoutine(), v.Call != culprit.NoSign:
 		return actions.NewRefusal(codeDefiner, "this account may only be the definer of a routine that runs the statement, "+
 			"and the server does not show who calls it. Find the statement's index instead")
-	case v.User == "root" || slices.ContainsFunc(v.nodes(s), ours):
+	case v.User == "root" || slices.ContainsFunc(v.NodesIn(s), ours):
 		return actions.NewRefusal(codeOwnAccount, "a limit on this account would lock out the administrator")
 	case len(v.Accounts) == 0:
 		return actions.NewRefusal(codeNoAccount, "the account cannot be read in mysql.user; that needs SELECT")
@@ -132,21 +147,15 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 // ByHand returns the statements for an administrator, if a plan is refused only because we may not send them.
 func ByHand(s *model.Snapshot, p *actions.Plan) []string {
 	j, is := p.Subject.(*job)
-	switch code := p.RefusalCode(); {
-	case !is:
-	case j.Rule != NoRule && (code == actions.CodeReadOnly || code == codeNoRule):
-		return j.ruleByHand()
-	case j.limit == 0 && len(j.sessions) > 0 && code == actions.CodeReadOnly:
-		return j.sessionsByHand()
-	case j.limit > 0 && (code == permit.Code || code == codeNoAccount):
-		return j.limitByHand(s)
+	if code := p.RefusalCode(); !is || (code != permit.Code && code != codeNoAccount) {
+		return nil
 	}
-	return nil
+	return j.byHand(s)
 }
 
-func (j *job) limitByHand(s *model.Snapshot) (lines []string) {
-	changes := j.changes(j.limit)
-	if len(j.Accounts) == 0 {
+func (j *job) byHand(s *model.Snapshot) (lines []string) {
+	changes := j.survey.changes(j.limit)
+	if len(j.survey.Accounts) == 0 {
 		lines = []string{"-- first look up its host and its present limit in mysql.user, and @@global.max_user_connections"}
 		changes = []clue.AccountLimit{{User: j.User, Host: "%", Limit: j.limit}}
 	}
@@ -154,9 +163,9 @@ func (j *job) limitByHand(s *model.Snapshot) (lines []string) {
 	for _, l := range changes {
 		lines = append(lines, alterUser(l, l.Limit)+";")
 	}
-	if on := j.nodes(s); len(on) > 0 && on[0].Sample.Server.Flavour == model.FlavourMariaDB {
+	if on := j.NodesIn(s); len(on) > 0 && on[0].Sample.Server.Flavour == model.FlavourMariaDB {
 		const kill = "KILL USER %s; -- on %s; it rolls back its transactions"
-		lines = append(lines, fmt.Sprintf(kill, quote.Plain(j.User), actions.Names(j.busy(s))))
+		lines = append(lines, fmt.Sprintf(kill, quote.Plain(j.User), actions.Names(j.Busy(s))))
 	}
 	for _, sql := range lifts(changes) {
 		lines = append(lines, "-- to undo: "+sql)
@@ -232,77 +241,29 @@ func replanLimit(s *model.Snapshot, session actions.Session, p *actions.Plan, fr
 		return new(*p)
 	}
 	j := p.Subject.(*job)
-	return j.PlanLimit(s, session, j.limit)
+	return j.survey.Plan(s, session, j.limit)
 }
 
 func executeLimit(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	j := r.Plan.Subject.(*job)
-	changes := j.changes(j.limit)
+	changes := j.survey.changes(j.limit)
 	if step == 0 {
-		j.measureBefore(ctx, r.Runner)
+		j.MeasureBefore(ctx, r.Runner)
 	}
 	if step == len(changes) {
-		return Execute(ctx, r, step)
+		return j.Execute(ctx, r, step)
 	}
 	l := changes[step]
 	if err := remember(r, l); err != nil {
-		return notRun(fmt.Errorf("the way back cannot be stored: %w", err))
+		return actions.NotRun(fmt.Errorf("the way back cannot be stored: %w", err))
 	}
 	return change(ctx, r, step, l, l.Before, l.Limit)
 }
 
 func undoLimit(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
 	j := p.Subject.(*job)
-	if changes := j.changes(j.limit); len(changes) > 0 {
+	if changes := j.survey.changes(j.limit); len(changes) > 0 {
 		return PlanLift(s, session, p.Steps[0].Node, changes)
 	}
 	return nil
-}
-
-// lift is the subject of a plan that gives accounts their earlier limits.
-type lift struct {
-	node   string
-	limits []clue.AccountLimit
-}
-
-// PlanLift returns the plan to undo the limits of one user, which a node has.
-func PlanLift(s *model.Snapshot, session actions.Session, node string, limits []clue.AccountLimit) *actions.Plan {
-	return (&lift{node, limits}).plan(s, session, nil)
-}
-
-func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []string) *actions.Plan {
-	p := blankPlan(s, session, l.node)
-	p.Action, p.Subject, p.Declared = clue.LiftLimit, l, declared
-	p.Title = "Lift the connection limit of " + mark.User(l.limits[0].User)
-	own := checkOwnHistory(s).RefusedAs(codeReplicates)
-	own.Waivers = []actions.Waiver{{
-		Words: "replication may stop", Deliberate: true,
-		Risk: "With gtid_strict_mode, replication stops with error 1950. " +
-			"It is safer to run this ALTER USER on the source.",
-	}}
-	p.Add(own)
-	addAlters(p, s, []string{l.node}, l.limits, func(l clue.AccountLimit) int64 { return l.Before })
-	permit.Check(p, s, p.Steps)
-	p.Effects = []string{"The account's clients can log in again."}
-	risk.Add(p, "Unless the application is fixed, the overload comes back.")
-	addReach(p, s)
-	p.Verify, p.Undo = "mysql.user is read again.", "Limit the account again."
-	p.Split()
-	return p
-}
-
-func replanLift(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
-	return p.Subject.(*lift).plan(s, session, p.Declared)
-}
-
-func executeLift(ctx context.Context, r *actions.Run, step int) actions.Outcome {
-	l := r.Plan.Subject.(*lift).limits[step]
-	out := change(ctx, r, step, l, l.Limit, l.Before)
-	if out.Stage != actions.Done {
-		return out
-	}
-	if err := forget(r, l); err != nil {
-		r.Note = prose.Sentence("The record of the limit could not be removed: " + model.Printable(err.Error(), 200))
-	}
-	return out
 }

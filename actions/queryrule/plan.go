@@ -1,0 +1,189 @@
+package queryrule
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Why a query rule is refused.
+const (
+	codeNoRule   = "no-query-rule"
+	codePrepared = "prepared-statement"
+	codeUnsafe   = "unsafe-query-rule"
+)
+
+// lasts is long enough to build an index.
+const lasts = 30 * time.Minute
+
+func init() {
+	actions.Register(
+		&actions.Action{
+			ID: clue.RefuseStatement, Independent: true, Concurrent: true, Replan: sweep.Unchanged, Execute: execute,
+		},
+		&actions.Action{ID: clue.RemoveQueryRule, Independent: true, Replan: replanRemoval, Execute: executeRemoval},
+	)
+}
+
+// Helpful returns the form that would relieve the nodes, or why there is none. A console that may not add the rule
+// still gets its form, for a person to add it.
+func (o *Offer) Helpful(s *model.Snapshot) (Form, *actions.Refusal) {
+	relieves := func(one Instance) bool {
+		return !one.standsBy && (one.obstacle == nil || balancer.IsDenied(one.obstacle))
+	}
+	if !slices.ContainsFunc(o.Instances, relieves) {
+		return Divert, actions.NewRefusal(codeNoRule, strings.Join(o.obstacles(), ". "))
+	}
+	noDiversion, noRollback := o.whyNot(s, Divert), o.whyNot(s, RollBack)
+	switch {
+	case o.outside && noDiversion == nil:
+		return Divert, nil
+	case noRollback == nil:
+		return RollBack, nil
+	case o.Writes: // no server shows whether a write is inside a transaction
+		return Divert, noDiversion
+	}
+	return RollBack, noRollback
+}
+
+// whyNot returns why a form could leave a transaction open after an error, or would reach no copy.
+func (o *Offer) whyNot(s *model.Snapshot, form Form) *actions.Refusal {
+	for _, one := range o.Instances {
+		if err := one.CheckPersistence(o.user, form == Divert); err != nil {
+			return actions.NewRefusal(codeUnsafe, "a rule could split a transaction: "+mark.Message(err.Error()))
+		}
+	}
+	switch {
+	case form == Divert:
+		return nil
+	case slices.ContainsFunc(o.NodesIn(s), sweep.LacksQueryIDs):
+		return actions.NewRefusal(codeUnsafe, "only MariaDB can roll back and disconnect in one statement")
+	case !o.MayRepeat(s):
+		return actions.NewRefusal(codeUnsafe, "this release of MariaDB runs each KILL in total order (MDEV-29293)")
+	case o.prepared:
+		return actions.NewRefusal(codePrepared, "its clients prepare it, and a rule can roll back only what comes as text")
+	}
+	return nil
+}
+
+func (o *Offer) obstacles() (texts []string) {
+	for _, one := range o.Instances {
+		if one.obstacle != nil {
+			why := mark.Message(model.Printable(one.obstacle.Error(), 200))
+			texts = append(texts, one.Name+" cannot take the rule: "+why)
+		}
+	}
+	return texts
+}
+
+// Plan returns the plan to add the rule to all ProxySQLs, and to remove it afterwards.
+func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *actions.Plan {
+	p, j := o.NewPlan(s, session), o.newJob(form)
+	names := make([]string, len(o.Instances))
+	for i, one := range o.Instances {
+		names[i] = one.Name
+	}
+	p.Action, p.Subject, p.Word = clue.RefuseStatement, j, p.Cluster
+	p.Title = "Roll back each transaction of " + mark.User(o.user) + " that sends this, in " + phrase.Some(names)
+	statements := "INSERT INTO mysql_query_rules for " + phrase.Count(len(o.Digests), "digest") +
+		"; LOAD MYSQL QUERY RULES TO RUNTIME"
+	if form == Divert {
+		p.Title = "Divert this statement of " + mark.User(o.user) + " in " + phrase.Some(names)
+		statements += "; lower mysql-connect_timeout_server_max; LOAD MYSQL VARIABLES TO RUNTIME"
+	}
+	p.Steps = []actions.Step{{Node: cmp.Or(o.Nodes...), Name: phrase.Some(names), Text: statements}}
+	o.addEffects(s, p, form)
+	p.Undo = "All is taken back when this step ends. If it is left, any console reports it, and can take it back."
+	p.Reject(o.whyNot(s, form))
+	relieves := slices.ContainsFunc(o.Instances, func(one Instance) bool { return !one.standsBy && one.obstacle == nil })
+	if relieves && !session.ReadOnly {
+		p.Effects = append(p.Effects, j.Duration())
+	}
+	if relieves || session.ReadOnly { // otherwise they are the refusal
+		for _, text := range o.obstacles() {
+			risk.Add(p, prose.Sentence(text))
+		}
+	}
+	if !relieves {
+		p.Reject(actions.NewRefusal(codeNoRule, strings.Join(o.obstacles(), ". ")))
+	}
+	p.Split(&p.Refused)
+	return p
+}
+
+func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
+	if form == Divert {
+		const text = "Each copy outside a transaction fails within %[1]s, with error 9001 or 9006. Any other client " +
+			"also waits only %[1]s for a connection."
+		risk.Add(p, fmt.Sprintf(text, balancer.ShortWait))
+		p.Effects = append(p.Effects, "A transaction that has begun is left alone.")
+	} else {
+		risk.Add(p, "Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
+	}
+	if slices.ContainsFunc(o.Digests, func(d balancer.Digest) bool { return d.Cut }) {
+		risk.Add(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
+	}
+	saved := "Nothing is saved to disk."
+	shared := func(b model.Backend) bool { return b.Shared }
+	if slices.ContainsFunc(s.Balancers, func(b model.Balancer) bool { return slices.ContainsFunc(b.Backends, shared) }) {
+		saved = "The peers in the ProxySQL Cluster take over the rule and its removal, and save both to disk. " +
+			"Their own pending edits are lost."
+	}
+	p.Effects = append(p.Effects, "Copies that already run are left to end. "+saved)
+}
+
+// ByHand returns the statements for the admin ports, if nothing is in the way of a plan but our own privileges.
+func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
+	j, is := p.Subject.(*job)
+	code := p.RefusalCode()
+	if !is || (code != actions.CodeReadOnly && code != codeNoRule) || j.offer.whyNot(s, j.form) != nil {
+		return nil
+	}
+	var names lists.Groups[time.Duration, string] // the statements differ by the site's own wait
+	for _, one := range j.offer.Instances {
+		if one.obstacle == nil || balancer.IsDenied(one.obstacle) {
+			names.Add(one.Wait, one.Name)
+		}
+	}
+	for _, wait := range names.Keys {
+		// The text must hold still while a person copies it, and each value must fit on one line.
+		rule := j.rule("hand", j.offer.looked, wait)
+		rule.Text = ""
+		lines = slices.Concat(lines,
+			[]string{"-- on the admin port of " + phrase.And(names.Of[wait]) + "; this rule does not end by itself"},
+			pasteable(rule.Statements()), []string{"-- to undo:"}, pasteable(balancer.Removal(rule.QueryRule)))
+	}
+	return lines
+}
+
+var sqlWord = regexp.MustCompile(`(?:'[^']*'|[^' ])+`)
+
+// pasteable breaks statements into lines that fit any screen. A break inside quotes would become part of the value.
+func pasteable(statements []string) (lines []string) {
+	const width = 76
+	for _, sql := range statements {
+		line := ""
+		for _, word := range sqlWord.FindAllString(sql+";", -1) {
+			if line != "" && len(line)+1+len(word) > width {
+				lines, line = append(lines, line), ""
+			}
+			line = strings.TrimPrefix(line+" "+word, " ")
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}

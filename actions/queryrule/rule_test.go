@@ -1,0 +1,219 @@
+package queryrule
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+const search = "SELECT v FROM t WHERE id = 1"
+
+func on(flavour model.Flavour, release model.Release) *model.Snapshot {
+	n := &model.Node{ID: "db1", Sample: &model.Sample{Server: model.Server{Flavour: flavour, Release: release}}}
+	return &model.Snapshot{Cluster: "shop", Nodes: []*model.Node{n}}
+}
+
+var mariaDB = on(model.FlavourMariaDB, 101119)
+
+// offerOf has eight copies of a statement, and one ProxySQL.
+func offerOf(statement string) *Offer {
+	v := &sweep.Survey{Selector: sweep.Selector{Form: sqltext.Normalise(statement), Nodes: []string{"db1"}}}
+	v.Clients = slices.Repeat([]string{"web1:1"}, 8)
+	return &Offer{Survey: v, Digests: []balancer.Digest{{ID: "0x1"}}, user: "web", Instances: []Instance{{Name: "lb1"}}}
+}
+
+func TestAStatementFindsItsDigestInProxySQLsSpelling(t *testing.T) {
+	long := "SELECT " + strings.Repeat("email AS a_long_alias, ", 100) + "id FROM t WHERE v = 1"
+	for _, c := range []struct {
+		statement string
+		digest    balancer.Digest
+		want      bool
+	}{
+		{
+			"/* web */ SELECT `v`, -1, null, x'ab', \"s\" FROM t t1 WHERE id IN (1,2,3,4,5) and v > -3",
+			balancer.Digest{Text: "SELECT `v`,?,null,x?,? FROM t t1 WHERE id IN (?,?,?,...) and v > ?"},
+			true,
+		},
+		{"insert into t(v) values (1), (2)", balancer.Digest{Text: "insert into t(v) values (?),(?),(?)"}, true},
+		{"call pay(7, _binary'a')", balancer.Digest{Text: "call pay(?,_binary?)"}, true},
+		{long, balancer.Digest{Text: strings.ReplaceAll(long, ", ", ",")[:2048], Cut: true}, true},
+		{"SELECT v FROM t WHERE id = 1", balancer.Digest{Text: "SELECT v FROM t WHERE id > ?"}, false},
+		{"SELECT v FROM t WHERE id = 1", balancer.Digest{Text: "SELECT v FROM t"}, false},
+		{"SELECT v FROM t1 WHERE id = 1", balancer.Digest{Text: "SELECT v FROM t2 WHERE id = ?"}, false},
+	} {
+		found := offerOf("").matching([]balancer.Digest{c.digest}, new(sqltext.Forms).Of(c.statement))
+		if (len(found) == 1) != c.want {
+			t.Errorf("%.60s and %.60s: want a match: %v", c.statement, c.digest.Text, c.want)
+		}
+	}
+}
+
+func TestProxySQLShowsWhatTheClientsOfTheCopiesSend(t *testing.T) {
+	sessions := func(count int, seenAs, statement string) []balancer.Session {
+		return slices.Repeat([]balancer.Session{{User: "web", SeenAs: seenAs, Statement: statement}}, count)
+	}
+	const call = "CALL pay(1)"
+	for name, c := range map[string]struct {
+		running, waiting []balancer.Session
+		want             string
+		outside          bool
+	}{
+		"the statement itself":       {running: sessions(8, "lb:9", "SELECT v FROM t WHERE id = 2"), want: search},
+		"a CALL on their connection": {running: sessions(8, "lb:1", call), want: call},
+		"a CALL on others":           {running: sessions(8, "lb:9", call)},
+		"most come directly":         {running: sessions(1, "lb:9", search)},
+		"clients wait with it":       {sessions(8, "lb:1", search), sessions(20, "", search), search, true},
+		"clients wait with the CALL": {sessions(8, "lb:1", call), sessions(20, "", call), call, true},
+		"clients wait with BEGIN":    {sessions(8, "lb:1", search), sessions(20, "", "BEGIN"), search, false},
+	} {
+		o := offerOf(search)
+		form, proxied := o.sentAs(append(c.running, c.waiting...))
+		if proxied != (c.want != "") || (proxied && form != sqltext.Normalise(c.want)) || o.outside != c.outside {
+			t.Errorf("%s: got %q, proxied %v, outside %v; want %q and %v", name, form, proxied, o.outside, c.want, c.outside)
+		}
+	}
+}
+
+func TestAFormIsChosenOnlyWhereItLeavesNoTransactionOpen(t *testing.T) {
+	pxc, orderedKills := on(model.FlavourPXC, 80033), on(model.FlavourMariaDB, 101104)
+	for name, c := range map[string]struct {
+		on                        *model.Snapshot
+		outside, prepared, writes bool
+		notPersistent             []string
+		want                      Form
+		code                      string
+	}{
+		"outside transactions":       {on: mariaDB, outside: true, want: Divert},
+		"outside, and prepared":      {on: pxc, outside: true, prepared: true, want: Divert},
+		"inside transactions":        {on: mariaDB, want: RollBack},
+		"inside, on MySQL":           {on: pxc, code: codeUnsafe},
+		"inside, with ordered KILLs": {on: orderedKills, code: codeUnsafe},
+		"inside, and prepared":       {on: mariaDB, prepared: true, code: codePrepared},
+		"a write":                    {on: mariaDB, writes: true, want: RollBack},
+		"a write on MySQL":           {on: pxc, writes: true, want: Divert},
+		"its transactions can move":  {on: mariaDB, outside: true, notPersistent: []string{"web"}, code: codeUnsafe},
+		"those of others can move":   {on: mariaDB, outside: true, notPersistent: []string{"batch"}, want: RollBack},
+	} {
+		o := offerOf(search)
+		o.outside, o.prepared, o.Writes, o.Instances[0].NotPersistent = c.outside, c.prepared, c.writes, c.notPersistent
+		form, why := o.Helpful(c.on)
+		if (why == nil) != (c.code == "") || (why == nil && form != c.want) {
+			t.Errorf("%s: got form %d and %+v, want %d and %q", name, form, why, c.want, c.code)
+		}
+		if p := o.Plan(c.on, actions.Session{}, form); p.RefusalCode() != c.code {
+			t.Errorf("%s: the plan is refused with %q, want %q", name, p.RefusalCode(), c.code)
+		}
+		if p := o.Plan(c.on, actions.Session{ReadOnly: true}, form); (ByHand(c.on, p) != nil) != (c.code == "") {
+			t.Errorf("%s: want the statements printed only if they are safe, got %q", name, ByHand(c.on, p))
+		}
+	}
+}
+
+func TestARuleThatWeMayNotAddIsPrintedWithItsUndoing(t *testing.T) {
+	denied := &balancer.Error{Kind: model.FailAccess}
+	for name, c := range map[string]struct {
+		session           actions.Session
+		lb1, lb2          error
+		code              string
+		printed, standsBy bool
+	}{
+		"both can take it":    {},
+		"one of two can":      {lb2: balancer.ErrPendingEdits},
+		"a read-only console": {session: actions.Session{ReadOnly: true}, code: actions.CodeReadOnly, printed: true},
+		"read-only ProxySQLs": {lb1: denied, lb2: denied, code: codeNoRule, printed: true},
+		"pending edits":       {lb1: balancer.ErrPendingEdits, lb2: balancer.ErrPendingEdits, code: codeNoRule},
+		"edits in one, and no privilege in the other": {
+			lb1: balancer.ErrPendingEdits, lb2: denied, code: codeNoRule, printed: true,
+		},
+		"only the standby can take it": {lb1: balancer.ErrPendingEdits, standsBy: true, code: codeNoRule, printed: true},
+	} {
+		o, facts := offerOf(search), balancer.RuleFacts{Wait: 10 * time.Second}
+		o.Instances = []Instance{
+			{Name: "lb1", RuleFacts: facts, obstacle: c.lb1},
+			{Name: "lb2", RuleFacts: facts, obstacle: c.lb2, standsBy: c.standsBy},
+		}
+		for _, form := range []Form{Divert, RollBack} {
+			p := o.Plan(mariaDB, c.session, form)
+			lines := ByHand(mariaDB, p)
+			undoes := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "DELETE") })
+			for _, line := range lines {
+				if len(line) > 78 || strings.Count(line, "'")%2 != 0 {
+					t.Errorf("%s: a terminal would break a value in %q", name, line)
+				}
+			}
+			if p.RefusalCode() != c.code || undoes != c.printed {
+				t.Errorf("%s: refused with %q and printed: %v; want %q and %v", name, p.RefusalCode(), undoes, c.code, c.printed)
+			}
+		}
+	}
+}
+
+// fakeProxy has at most one rule.
+type fakeProxy struct {
+	balancer.Proxy
+	name            string
+	has, shortWaits bool
+	down            error
+}
+
+func (p *fakeProxy) Settings() *balancer.Settings { return &balancer.Settings{Name: p.name} }
+
+func (p *fakeProxy) AddRule(context.Context, balancer.Rule) error {
+	if p.down == nil {
+		p.has, p.shortWaits = true, true
+	}
+	return p.down
+}
+
+func (p *fakeProxy) RemoveRule(context.Context, clue.QueryRule) error {
+	if p.down == nil {
+		p.has, p.shortWaits = false, false
+	}
+	return p.down
+}
+
+func (p *fakeProxy) Hits(context.Context, clue.QueryRule) (model.Num, error) {
+	return model.Num{V: 5, Known: p.has}, p.down
+}
+
+func TestARuleIsKeptInEveryProxySQLThatCanHaveIt(t *testing.T) {
+	lb1, lb2 := &fakeProxy{name: "lb1"}, &fakeProxy{name: "lb2", down: context.DeadlineExceeded}
+	j := offerOf(search).newJob(Divert)
+	j.keepers = []keeper{{proxy: lb1}, {proxy: lb2}}
+	for _, c := range []struct {
+		when                   string
+		change                 func()
+		wanted, in1, in2, over bool
+		fails                  bool
+	}{
+		{when: "one is down", wanted: true, in1: true, fails: true},
+		{when: "it is back", change: func() { lb2.down = nil }, wanted: true, in1: true, in2: true},
+		{when: "the brake"},
+		{when: "resumed", wanted: true, in1: true, in2: true},
+		{when: "a colleague removes it from one", change: func() { lb1.has = false }, wanted: true, in2: true, fails: true},
+		{when: "it is not added again", wanted: true, in2: true, fails: true},
+		{when: "and from the other", change: func() { lb2.has = false }, wanted: true, over: true, fails: true},
+	} {
+		if c.change != nil {
+			c.change()
+		}
+		j.keep(t.Context(), c.wanted)
+		report := j.report(mariaDB)
+		fails := report.Err != nil || j.status.Load().InPart
+		if lb1.has != c.in1 || lb2.has != c.in2 || report.Over != c.over || fails != c.fails {
+			t.Errorf("%s: it is in lb1: %v, in lb2: %v, and the report is %+v; want %+v", c.when, lb1.has, lb2.has, report, c)
+		}
+	}
+	if j.keep(t.Context(), false); lb1.shortWaits || lb2.shortWaits {
+		t.Error("want the wait restored where a colleague has deleted only the rows")
+	}
+}

@@ -1,0 +1,152 @@
+// Package storm chooses the step against a statement that overloads the cluster, or against idle connections: a kill,
+// repeated kills, a query rule, or the index.
+package storm
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/queryrule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Survey is a load with all that can be done about it.
+type Survey struct {
+	*sweep.Survey
+	// Proxy is nil unless the copies may come through ProxySQL.
+	Proxy *queryrule.Offer
+}
+
+// Look reads the nodes of a hint, and the ProxySQLs in front of them.
+func Look(ctx context.Context, r *actions.Runner, hint sweep.Selector) *Survey {
+	v := sweep.Look(ctx, r, hint)
+	return &Survey{v, queryrule.Look(ctx, r, v)}
+}
+
+// Step is one way to deal with a load.
+type Step int
+
+// The steps. Index has no plan here: it stands for the statement's own screen.
+const (
+	KillOnce Step = iota
+	KeepKilling
+	KeepKillingLong
+	Throttle
+	Divert
+	RollBack
+	Index
+)
+
+var labels = map[Step]string{
+	KillOnce: "kill once", KeepKilling: "for 5 minutes", KeepKillingLong: "for 30 minutes", Throttle: "all but one",
+	Divert: "divert", RollBack: "roll back",
+}
+
+// Label names the step among its choices.
+func (s Step) Label() string { return labels[s] }
+
+// IsRule reports whether the step is a query rule.
+func (s Step) IsRule() bool { return s == Divert || s == RollBack }
+
+var orders = map[Step]sweep.Order{
+	KeepKilling: {Lasts: 5 * time.Minute}, KeepKillingLong: {Lasts: 30 * time.Minute},
+	Throttle: {Lasts: 5 * time.Minute, Throttles: true},
+}
+
+// HasDigests reports whether a query rule is a choice.
+func (v *Survey) HasDigests() bool { return v.Proxy != nil && len(v.Proxy.Digests) > 0 }
+
+// Steps returns those to choose from. Behind ProxySQL, repeated kills are none: a killed client keeps its place in the
+// pool, or has its statement sent again.
+func (v *Survey) Steps() []Step {
+	switch {
+	case v.Idle:
+		return []Step{KillOnce, KeepKilling, KeepKillingLong}
+	case v.HasDigests():
+		return []Step{Divert, RollBack, KillOnce}
+	case v.Proxy != nil:
+		return []Step{KillOnce}
+	}
+	return []Step{KillOnce, KeepKilling, KeepKillingLong, Throttle}
+}
+
+// Premise is what is known of a load beyond its survey.
+type Premise int
+
+// The premises.
+const (
+	Overload    Premise = iota
+	CameBack            // a single kill has not helped
+	MustNotKill         // the verdict says so
+)
+
+// Recommended returns the step that is preset. For Index, the refusal may say why no quicker step is safe.
+func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
+	inCall := v.Call != culprit.NoSign
+	switch {
+	case v.Idle && premise == CameBack:
+		return KeepKilling, nil
+	case premise == Overload && !v.Recurs && !inCall:
+		return KillOnce, nil
+	case v.HasDigests():
+		return v.recommendedRule(s)
+	case v.Proxy != nil && v.Proxy.Unread != nil:
+		why := "the digests cannot be read in " + model.Printable(v.Proxy.Unread.Error(), 200)
+		return Index, actions.NewRefusal(CodeUnread, why)
+	case inCall:
+		return Index, actions.NewRefusal(sweep.CodeInCall, "it may run inside a stored procedure")
+	case v.Writes: // among many closed connections, some would be just committing
+		return Index, actions.NewRefusal(CodeWrites, "a killed write may be sent again, and done twice")
+	case premise == MustNotKill:
+		return Index, nil
+	case v.Proxy != nil, !v.MayRepeat(s): // a statement gets its digest when a copy ends
+		return KillOnce, nil
+	}
+	return KeepKilling, nil
+}
+
+// Why only the index is recommended.
+const (
+	CodeUnread = "digests-unread"
+	CodeWrites = "recurring-write"
+)
+
+func (v *Survey) recommendedRule(s *model.Snapshot) (Step, *actions.Refusal) {
+	switch form, why := v.Proxy.Helpful(s); {
+	case why != nil:
+		return Index, why
+	case form == queryrule.Divert:
+		return Divert, nil
+	}
+	return RollBack, nil
+}
+
+// Plan returns the plan of one of Steps.
+func (v *Survey) Plan(s *model.Snapshot, session actions.Session, step Step) *actions.Plan {
+	switch step {
+	case Divert:
+		return v.Proxy.Plan(s, session, queryrule.Divert)
+	case RollBack:
+		return v.Proxy.Plan(s, session, queryrule.RollBack)
+	default:
+		return v.Survey.Plan(s, session, orders[step])
+	}
+}
+
+// ByHand returns the statements for a person, if a plan is refused only because we may not send them.
+func ByHand(s *model.Snapshot, p *actions.Plan) []string {
+	return append(queryrule.ByHand(s, p), sweep.ByHand(p)...)
+}
+
+// HelpsReadOnly reports whether the step of a finding is of use to a console that may change nothing: it leads to an
+// index, or its plan has the statements for ProxySQL's admin port.
+func HelpsReadOnly(s *model.Snapshot, f *model.Finding) bool {
+	isProxySQL := func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }
+	endsSessions := f.Action == clue.CloseIdle && slices.ContainsFunc(s.Balancers, isProxySQL)
+	return f.Action == clue.FindIndex || f.Action == clue.JustExplain || f.Action == clue.RefuseStatement || endsSessions
+}

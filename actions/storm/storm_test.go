@@ -1,0 +1,61 @@
+package storm
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/queryrule"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
+	n := &model.Node{ID: "db1", Sample: &model.Sample{Server: model.Server{Flavour: model.FlavourMariaDB, Release: 101119}}}
+	s := &model.Snapshot{Nodes: []*model.Node{n}}
+	known := &queryrule.Offer{Digests: []balancer.Digest{{ID: "0x1"}}, Instances: []queryrule.Instance{{Name: "lb1"}}}
+	awaited, unread := &queryrule.Offer{}, &queryrule.Offer{Unread: balancer.ErrDigestsAbort}
+	for name, c := range map[string]struct {
+		old, idle, writes bool
+		call              culprit.Sign
+		proxy             *queryrule.Offer
+		premise           Premise
+		want              Step
+		code              string
+	}{
+		"a storm":                    {want: KeepKilling},
+		"a runaway":                  {old: true, want: KillOnce},
+		"a runaway that came back":   {old: true, premise: CameBack, want: KeepKilling},
+		"a runaway write":            {old: true, writes: true, want: KillOnce},
+		"a storm of writes":          {writes: true, want: Index, code: CodeWrites},
+		"a CALL":                     {old: true, writes: true, call: culprit.SignBody, want: Index, code: sweep.CodeInCall},
+		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
+		"a leak":                     {old: true, idle: true, want: KillOnce},
+		"a storm behind ProxySQL":    {proxy: known, want: RollBack},
+		"a CALL behind ProxySQL":     {proxy: known, writes: true, call: culprit.SignBody, premise: MustNotKill, want: RollBack},
+		"no copy has ended yet":      {proxy: awaited, want: KillOnce},
+		"the digests cannot be read": {proxy: unread, want: Index, code: CodeUnread},
+	} {
+		load := &sweep.Survey{Selector: sweep.Selector{Nodes: []string{n.ID}, Idle: c.idle}}
+		load.Recurs, load.Writes, load.Call = !c.old, c.writes, c.call
+		v := &Survey{Survey: load}
+		if c.proxy != nil {
+			v.Proxy = new(*c.proxy)
+			v.Proxy.Survey = load
+		}
+		step, why := v.Recommended(s, c.premise)
+		if code := cmp.Or(why, &actions.Refusal{}).Code; step != c.want || code != c.code {
+			t.Errorf("%s: got step %d and %q, want %d and %q", name, step, code, c.want, c.code)
+		}
+		if step != Index && !slices.Contains(v.Steps(), step) {
+			t.Errorf("%s: step %d is not among the choices %v", name, step, v.Steps())
+		}
+		repeats := func(s Step) bool { return orders[s].Lasts > 0 }
+		if c.proxy != nil && slices.ContainsFunc(v.Steps(), repeats) {
+			t.Errorf("%s: repeated kills are a choice behind ProxySQL", name)
+		}
+	}
+}
