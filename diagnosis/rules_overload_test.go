@@ -143,7 +143,7 @@ func TestNoVerdictProposesToKillWhatRunsInsideACall(t *testing.T) {
 func TestALeakIsBlamedOnlyOnceAllConnectionsAreCounted(t *testing.T) {
 	cut := func(_ int, a, _, _ *model.Node) {
 		a.Sample.Slow.Variables.Values["max_connections"], a.Sample.Status.ThreadsConnected = "1000", model.N(1000)
-		modeltest.AddThreads(a, model.Process{ID: 900, User: "shop", Host: "web1", Command: "Sleep", Time: time.Minute})
+		modeltest.AddThreads(a, model.Process{ID: 900, User: "leak", Host: "web1", Command: "Sleep", Time: time.Hour})
 		a.Sample.Processes.Left = 999
 	}
 	counted := func(leaked int64) change {

@@ -35,6 +35,9 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 	}
 	proxy, lb := proxySQL("db2 active 25, db1 standby", ""), byPort("lb1", "db2 active 25, db1 standby backup")
 	leak := clue.Queue{Pool: "10", Waiting: 6, Wait: 9 * time.Second, Idle: clue.Occupant{Host: "web7", Count: 24}}
+	early := leak
+	early.Connections = []clue.Connection{{ID: 1, Host: "web7", Idle: time.Minute}}
+	leak.Connections = []clue.Connection{{ID: 1, Host: "web7", Idle: time.Hour}}
 	storm := clue.Queue{Pool: "10", Waiting: 9, Wait: time.Second, Running: clue.Occupant{Form: "call pay(?)", Count: 25}}
 	waits := func(pool string, wait time.Duration) clue.Queue {
 		return clue.Queue{Pool: pool, Waiting: 9, Wait: wait}
@@ -49,6 +52,7 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 		action   string
 	}{
 		"a leak":            {queued(proxy, leak), nil, always, model.LevelCritical, clue.CloseIdle},
+		"too early to tell": {queued(proxy, early), nil, always, model.LevelCritical, ""},
 		"a storm":           {queued(proxy, storm), scans, always, model.LevelWarning, clue.RefuseStatement},
 		"refused at once":   {queued(proxy, clue.Queue{Pool: "10", Refused: true}), nil, always, model.LevelCritical, ""},
 		"HAProxy's queue":   {queued(lb, waits("galera", time.Second)), nil, always, model.LevelWarning, ""},

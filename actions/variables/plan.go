@@ -258,6 +258,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 		return
 	}
 	c.addRisks(p, dangers)
+	c.addConnectionMemory(p)
 	if !strings.Contains(c.subject.name, ".") {
 		p.Unknowns = append(p.Unknowns,
 			"Open sessions may keep the old value, since many settings are copied into a session when it connects.")
@@ -288,6 +289,27 @@ func (c *settingCase) addRisks(p *actions.Plan, dangers []model.Finding) {
 	value, _ := c.valueAfter(c.nodes[0])
 	if slices.Contains(effect.OfSetting(c.subject.name, value), effect.ClientsServed) {
 		risk.Add(p, "Clients can no longer write on "+actions.Names(c.nodes)+".")
+	}
+}
+
+// addConnectionMemory says what a higher max_connections costs, and whether the host is known to have that.
+func (c *settingCase) addConnectionMemory(p *actions.Plan) {
+	if c.subject.name != "max_connections" {
+		return
+	}
+	for i := range p.Steps {
+		t := &c.subject.targets[p.Steps[i].Target]
+		n, more := c.Node(t.node), model.ParseNum(t.to).V-model.ParseNum(t.was).V
+		if n == nil || more <= 0 {
+			continue
+		}
+		cost := fmt.Sprintf("At work, %s can take %s with buffers of the default sizes.",
+			phrase.Count(int(more), "more connection"), phrase.Bytes(more*lookup.SessionBytes))
+		room := "It is not known how much memory the host of " + n.Name + " has left."
+		if left := lookup.MemoryLeft(n); left.Known {
+			room = "The host of " + n.Name + " has " + phrase.Bytes(left.V) + " left."
+		}
+		p.Effects = append(p.Effects, cost+" "+room)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -130,17 +131,14 @@ type memoryNeed struct{ pool, connections, total int64 }
 
 // needOf takes the settings of a peer if the node has never answered: the pods are made from one template.
 func needOf(v *rule.View, n *model.Node) (need memoryNeed) {
-	const (
-		base    = 512 << 20 // the server's code and caches, Galera, and the backup tool during an SST
-		session = 3 << 20   // its stack and buffers, at their default sizes
-	)
+	const base = 512 << 20 // the server's code and caches, Galera, and the backup tool during an SST
 	for _, of := range append([]*model.Node{n}, v.Nodes...) {
 		number := func(name string) int64 {
 			value, _ := strconv.ParseInt(of.Setting(name), 10, 64)
 			return value
 		}
 		if need.pool = number("innodb_buffer_pool_size"); need.pool > 0 {
-			need.connections = session * number("max_connections")
+			need.connections = lookup.SessionBytes * number("max_connections")
 			need.total = need.pool + need.pool/10 + need.connections + base
 			break
 		}

@@ -93,7 +93,7 @@ func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Bac
 		f.Level = model.LevelCritical
 	}
 	if n := v.Node(busiest.Node); n != nil && n.Up() {
-		blameOccupants(v, n, &f, q, busiest.Connections.V)
+		blameOccupants(v, n, &f, q, busiest.Connections.V, b.Asked)
 	}
 	return f
 }
@@ -101,8 +101,10 @@ func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Bac
 const openTransactionsAdvice = "Find these transactions in Queries. Their clients have to commit or roll back, " +
 	"also after an error such as that of a query rule."
 
+const poolPeakAdvice = "The connections are in use, as at a peak of traffic. Spread the clients over more nodes."
+
 // blameOccupants names what has the connections, and offers what frees them.
-func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue, used int64) {
+func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue, used int64, read time.Time) {
 	title, advice := f.Title, step.Of(f)
 	occupants := ""
 	many := func(connections int) bool { return 4*int64(connections) >= q.Limit }
@@ -112,11 +114,15 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue
 		step.Set(f, append(step.Harmless(openTransactionsAdvice), advice...))
 		return
 	case idle.Count > running.Count && many(idle.Count):
-		f.Title += fmt.Sprintf(", %d by idle sessions of %s", idle.Count, mark.Host(idle.Host))
 		whose := fmt.Sprintf("%d of %s", idle.Count, mark.User(idle.User))
 		f.Evidence = append(f.Evidence, rule.Fact("", "idle connections", whose))
-		offerToClose(f, n, idle.User)
-		f.Blame.Host = idle.Host
+		if blameIdle(v, n, f, idleList{user: idle.User, listed: q.Connections, at: read}) {
+			relief.Decline(f, poolPeakAdvice)
+		}
+		if f.Blame.IdleFor > 0 && f.Action == "" {
+			f.Title += fmt.Sprintf(", %d by idle sessions of %s", idle.Count, mark.Host(idle.Host))
+		}
+		return
 	case many(running.Count):
 		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", phrase.Int(int64(running.Count))))
 		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
@@ -133,11 +139,12 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue
 			occupants = "; most run " + mark.Statement(model.Printable(f.Blame.Form, titleStatement))
 		}
 	}
-	if declined := f.Action == "" && len(step.Of(f)) > len(advice); !declined {
+	declined := f.Action == "" && len(step.Of(f)) > len(advice)
+	if !declined || f.Blame.IdleFor > 0 {
 		f.Title += occupants
 		return
 	}
 	f.Title = title + occupants
 	step.Set(f, advice) // that for a full server is wrong for a full pool
-	relief.Decline(f, "The connections are in use, as at a peak of traffic. Spread the clients over more nodes.")
+	relief.Decline(f, poolPeakAdvice)
 }

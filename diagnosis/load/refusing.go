@@ -10,8 +10,6 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -63,6 +61,9 @@ func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", phrase.Int(limit))}
 	// Where clients wait or work, the finding about that has the cause. So only idle connections count here.
 	f.Blame.Clients = max(blameAccount(v, n, f), 1)
+	if f.Action == "" {
+		offerToRaise(v, n, f)
+	}
 	return f
 }
 
@@ -75,7 +76,7 @@ func wasJustFull(v *rule.View, n *model.Node) bool {
 }
 
 // blameAccount names the account with the most connections, once all are counted, and offers what frees them. It
-// returns how many idle ones that would close.
+// returns how many idle ones may be a leak.
 func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 	pools := rule.Pools(n)
 	for _, pool := range pools[:min(len(pools), 3)] {
@@ -94,7 +95,7 @@ func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 	top := pools[0]
 	f.Title += fmt.Sprintf(", %d by %s", top.Connections, mark.User(top.User))
 	if isMostlyIdle(v, n, top) {
-		return blameIdle(n, f, top)
+		return blameIdleOnNode(v, n, f, top)
 	}
 	blameStatement(v, n, f, top)
 	return 0
@@ -109,43 +110,6 @@ func isMostlyIdle(v *rule.View, n *model.Node, pool rule.Pool) bool {
 
 const peakAdvice = "The connections are in use, as at a peak of traffic. Raise max_connections as far as " +
 	"memory allows, spread the clients over more nodes, or let them queue in the balancer."
-
-// blameIdle offers to close connections that lie unused, and returns how many are idle.
-func blameIdle(n *model.Node, f *model.Finding, pool rule.Pool) int {
-	unused, inUse, origins := map[string]int{}, 0, map[string]clue.Origin{}
-	for _, p := range n.Sample.Processes.Rows {
-		origin := n.Found.Origins[p.Host]
-		switch {
-		case p.User != pool.User || !p.Idle():
-		case p.Time < clue.LeastIdle:
-			inUse++
-		default:
-			unused[cmp.Or(origin.Host, model.WithoutPort(p.Host))]++
-			origins[origin.Host] = origin
-		}
-	}
-	if (inUse > 0 && len(unused) == 0) || 10*int64(inUse) > 9*pool.Idle {
-		relief.Decline(f, peakAdvice)
-		return 0
-	}
-	offerToClose(f, n, pool.User)
-	host := culprit.LeakingHost(unused)
-	if host == "" || unused[host] < n.Sample.Processes.Left { // the rest of a cut list may be another host's
-		return int(pool.Idle)
-	}
-	f.Blame.Host = host
-	f.Title += fmt.Sprintf(", %d unused from %s", unused[host], mark.Host(host))
-	if origin := origins[host]; origin.Command != "" {
-		f.Evidence = append(f.Evidence, rule.Fact("", "ends its sessions on "+origin.Balancer, mark.Message(origin.Command)))
-	}
-	return int(pool.Idle)
-}
-
-func offerToClose(f *model.Finding, n *model.Node, user string) {
-	f.Action, f.Blame.User = clue.CloseIdle, user
-	step.Add(f, step.On(model.EffectKill,
-		"To make room now, kill idle connections of "+mark.User(user)+" that have no transaction.", n.ID))
-}
 
 // blameStatement offers to kill a statement that is slow, and holds many of an account's connections. Clients that wait
 // for something else have a finding of their own.

@@ -25,6 +25,7 @@ type Past struct {
 	Large       largeWrites
 	Usual       Usual
 	Spells      Spells
+	Idle        Idleness
 	Holdups     holdup.Memory
 }
 
@@ -96,6 +97,7 @@ func (p *Past) Add(s *model.Snapshot) {
 	p.Large.update(s)
 	p.Usual.update(p, s)
 	p.Spells.update(s)
+	p.Idle.update(s)
 	p.updateDrops(s)
 	p.updateLeaves(s)
 }

@@ -12,6 +12,8 @@ const (
 type AtBalancer struct {
 	Queues []Queue
 	Rules  []QueryRule
+	// ListsSessions is true for an HAProxy whose socket tells which connections come through it.
+	ListsSessions bool
 }
 
 // Queue is a pool of a balancer whose connections are all in use.
@@ -26,10 +28,12 @@ type Queue struct {
 	Refused bool
 	// Frontend is true for HAProxy's limit of sessions. Its clients wait in the kernel, where nobody counts them.
 	Frontend bool
-	// Idle is the client host with the most unused connections, and Running the commonest statement. Only ProxySQL tells.
+	// Idle is the client host with the most idle connections, and Running the commonest statement. Only ProxySQL tells.
 	Idle, Running Occupant
 	// InTransaction counts the idle sessions that have one. They are not part of Idle.
 	InTransaction int
+	// Connections are the sessions that have a connection of the pool. Only ProxySQL tells.
+	Connections []Connection
 }
 
 // Occupant is some connections of a pool that have something in common.

@@ -12,6 +12,9 @@ const (
 	LiftLimit     = "lift-limit"
 )
 
+// RaiseConnections leads to the plan that sets max_connections.
+const RaiseConnections = "raise-connections"
+
 // Evict is the action that takes out a member which keeps stalling the others.
 const Evict = "evict"
 
@@ -56,6 +59,12 @@ type Blame struct {
 	Tables        []string // in place of Subject, if each must be accepted by itself
 	Past          bool     // the harm has ended, and the finding stays for those who arrive late
 	Fading        bool     // its rule no longer finds it, and it stays for a moment so that it does not flicker
+
+	// IdleFor is the idleness from which a connection of User and Host is unused, and IdleForAll that for any host.
+	// IdleFor is also set while idle connections are only suspected.
+	IdleFor, IdleForAll time.Duration
+	// MaxConnections is the value that RaiseConnections proposes.
+	MaxConnections int64
 }
 
 // AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.
@@ -72,15 +81,26 @@ func (l AccountLimit) SameAccount(other AccountLimit) bool {
 	return l.User == other.User && l.Host == other.Host
 }
 
-// LeastIdle tells a connection that may be leaked from one that a pool is using.
-const LeastIdle = 5 * time.Second
+// LeastIdle is the shortest idleness from which a connection can count as unused. A finding may demand more.
+const LeastIdle = 30 * time.Second
+
+// Connection is a client's connection to a node, or its session at ProxySQL.
+type Connection struct {
+	ID         uint64
+	User, Host string
+	// Idle is the time since its last statement. It is 0 while one runs.
+	Idle time.Duration
+	// InUse is true if it runs a statement, or ProxySQL shows that it holds something.
+	InUse bool
+}
 
 // Origin is the true client of a connection that comes through a balancer.
 type Origin struct {
-	Host string
-	// Command ends all sessions of that host, if it is run on the host of the Balancer.
-	Balancer, Command string
-	// Session is its ID at ProxySQL, and 0 at HAProxy. InUse is true if it is not idle there, or has a transaction.
+	Host, Balancer string
+	// Stream is the ID of its session at HAProxy, which a later session may get. Address is the client's host and port.
+	Stream, Address string
+	// Session is its ID at ProxySQL, and 0 at HAProxy.
 	Session uint64
-	InUse   bool
+	// InUse is true if ProxySQL shows it with a statement, a transaction, a lock or a temporary table.
+	InUse bool
 }

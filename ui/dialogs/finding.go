@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/sweep"
@@ -29,6 +30,7 @@ var overloadActions = map[string]string{
 	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
 	clue.FindIndex: "find its index", clue.JustExplain: "find its index", clue.LiftLimit: "lift the limit",
 	clue.RefuseStatement: "refuse the statement in ProxySQL", clue.RemoveQueryRule: "remove the rule",
+	clue.RaiseConnections: "raise max_connections",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
@@ -83,6 +85,8 @@ func Remedy(s *console.Console, f *model.Finding) {
 		removeQueryRule(s, f.Blame.QueryRule)
 	case f.Action == clue.LiftLimit:
 		liftLimit(s, n, f.Blame.User)
+	case f.Action == clue.RaiseConnections:
+		raiseConnections(s, n, f.Blame.MaxConnections)
 	case overloadActions[f.Action] != "":
 		relieve(s, f)
 	default:
@@ -95,6 +99,7 @@ func relieve(s *console.Console, f *model.Finding) {
 	hint := sweep.Selector{
 		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Host: f.Blame.Host,
 		Idle: f.Action == clue.CloseIdle, Nodes: f.Nodes, Together: true,
+		IdleFor: f.Blame.IdleFor, IdleForAll: f.Blame.IdleForAll,
 	}
 	for _, r := range sweeps(s) {
 		status, _ := sweep.StatusOf(r.Plan)
@@ -139,6 +144,13 @@ func killThreads(s *console.Console, n *model.Node, ids []uint64, kind kill.Kind
 		return
 	}
 	Kill(s, chosen, kind)
+}
+
+func raiseConnections(s *console.Console, n *model.Node, limit int64) {
+	order := variables.Order{Name: "max_connections", Value: fmt.Sprint(limit), Node: n.ID}
+	c := &ChangeProposal{Node: n.ID, Session: s.Session(), ExtraDemand: PlanDemand | model.SubjectSettings}
+	c.First = variables.Plan(s.Present(), c.Session, order)
+	Propose(s, c)
 }
 
 func liftLimit(s *console.Console, n *model.Node, user string) {

@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
-	"os/exec"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +20,7 @@ import (
 )
 
 // greeters starts servers that tell each client the address that it comes from, and then wait for it to leave.
+// They close the connection of one that sends anything.
 func greeters(t *testing.T, n int) (addresses []string) {
 	t.Helper()
 	for range n {
@@ -34,7 +34,7 @@ func greeters(t *testing.T, n int) (addresses []string) {
 			for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
 				go func() {
 					_, _ = fmt.Fprintln(conn, conn.RemoteAddr(), conn.LocalAddr())
-					_, _ = io.Copy(io.Discard, conn)
+					_, _ = conn.Read(make([]byte, 1))
 					_ = conn.Close()
 				}()
 			}
@@ -200,30 +200,32 @@ func TestARealHAProxyThatMayOnlyBeRead(t *testing.T) {
 	}
 }
 
-func TestARealHAProxyEndsTheSessionsOfOneHostAsPrinted(t *testing.T) {
+func TestARealHAProxyEndsOnlySessionsThatTheServerHasClosed(t *testing.T) {
 	front := daemon.FreeAddress(t)
 	h := haproxy.Start(t, "lb1", haproxy.OneWriter(front, greeters(t, 1)))
-	all := []balancer.Client{balancer.New(h.Settings())}
-	_, healthy, _ := visit(t, front)
-	var leaked, server string
-	for range 3 {
-		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP("127.0.0.14")}}
-		conn, err := dialer.DialContext(t.Context(), "tcp", front)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = conn.Close() })
-		_, _ = fmt.Fscanln(conn, &leaked, &server)
+	admin, user := balancer.New(h.Settings()), h.Settings()
+	user.Address = h.UserSocket
+	_, busy, _ := visit(t, front)
+	leakedConn, leaked, _ := visit(t, front)
+	otherConn, other, _ := visit(t, front)
+	origins, err := balancer.Origins(t.Context(), []balancer.Client{admin})
+	if err != nil || origins[leaked].Address != leakedConn.LocalAddr().String() {
+		t.Fatalf("want the true client of %s: %v, %v", leaked, origins, err)
 	}
-	origins, err := balancer.Origins(t.Context(), all)
-	if err != nil || origins[leaked].Host != "127.0.0.14" {
-		t.Fatalf("want the true host of %s: %v, %v", leaked, origins, err)
+	for _, conn := range []net.Conn{leakedConn, otherConn} {
+		_, _ = conn.Write([]byte{0})
 	}
-	if out, err := exec.CommandContext(t.Context(), "sh", "-c", origins[leaked].Command).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+	reused := clue.Origin{Stream: origins[other].Stream, Address: "127.0.0.14:1"}
+	asked := []clue.Origin{origins[busy], origins[leaked], reused}
+	if sent, err := balancer.EndClosed(t.Context(), balancer.New(user), asked); len(sent) != 0 || err != nil {
+		t.Errorf("at level user, sent %q, want nothing: %v", sent, err)
 	}
-	if origins, err = balancer.Origins(t.Context(), all); len(origins) != 1 || origins[healthy].Host == "" {
-		t.Errorf("want only the other host's session left: %v, %v", origins, err)
+	sent, err := balancer.EndClosed(t.Context(), admin, asked)
+	if want := []string{"shutdown session " + origins[leaked].Stream}; !slices.Equal(sent, want) || err != nil {
+		t.Errorf("sent %q, want %q: %v", sent, want, err)
+	}
+	if reading := awaitStates(t, admin, active); reading.Backends[0].Connections.V != 2 {
+		t.Errorf("HAProxy counts %d sessions, want 2", reading.Backends[0].Connections.V)
 	}
 }
 
@@ -310,7 +312,8 @@ func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = conn.Close() })
 		}
-		for end := time.Now().Add(20 * time.Second); !slices.Contains(mustRead(t, c).Found.Queues, want); {
+		wanted := func(q clue.Queue) bool { return reflect.DeepEqual(q, want) }
+		for end := time.Now().Add(20 * time.Second); !slices.ContainsFunc(mustRead(t, c).Found.Queues, wanted); {
 			if time.Sleep(100 * time.Millisecond); time.Now().After(end) {
 				t.Fatalf("%s: got %+v, want %+v", option, mustRead(t, c).Found.Queues, want)
 			}

@@ -16,7 +16,7 @@ const sessionsPerLine, sessionsPerCall = 200, 4000
 var errManySessions = refusal("it has more new sessions than are looked up at once")
 
 // clientSession is one client of an HAProxy. seenAs is the host and port that its server sees.
-type clientSession struct{ client, pool, seenAs string }
+type clientSession struct{ id, client, seenAs string }
 
 // sessionKey is a session as "show sess" lists it. The ID is a pointer, which the next session may get, but that one
 // has a later epoch. The state of the server's side changes when a retry may have changed the port.
@@ -83,9 +83,9 @@ func (r *runtimeSocket) lookUp(ctx context.Context, keys []sessionKey, known map
 	for i, dump := range dumps[:min(len(dumps), len(keys))] {
 		_, backend, _ := strings.Cut(dump, "\n  backend=")
 		backend, _, _ = strings.Cut(backend, "\n")
-		pool, _, _ := strings.Cut(strings.Clone(backend), " ")
 		if seenAs := valueIn(backend, " addr="); seenAs != "" && valueIn(dump, " source=") == keys[i].client {
-			known[keys[i]] = clientSession{model.Printable(keys[i].client, maxName), pool, strings.Clone(seenAs)}
+			client := model.Printable(keys[i].client, maxName)
+			known[keys[i]] = clientSession{keys[i].id, client, strings.Clone(seenAs)}
 		}
 	}
 	return err
@@ -116,22 +116,10 @@ func Origins(ctx context.Context, all []Client) (origins map[string]clue.Origin,
 		}
 		for seenAs, s := range sessions {
 			host := model.WithoutPort(s.client)
-			if isHAProxyName(host) && isHAProxyName(s.pool) { // both go into a command
-				command := socket.shutdownCommand(host, s.pool)
-				origins[seenAs] = clue.Origin{Host: host, Balancer: socket.settings.Name, Command: command}
+			if isHAProxyName(host) {
+				origins[seenAs] = clue.Origin{Host: host, Balancer: socket.settings.Name, Stream: s.id, Address: s.client}
 			}
 		}
 	}
 	return origins, failed
-}
-
-// shutdownCommand returns a shell command that ends the sessions of one host. HAProxy ends them only one by one.
-func (r *runtimeSocket) shutdownCommand(host, pool string) string {
-	address := r.settings.Address
-	if !strings.HasPrefix(address, "/") {
-		address = "TCP:" + address
-	}
-	const command = `echo show sess | socat - '%[1]s' | grep -F ' src=%s:' | grep -F ' be=%s ' | cut -d: -f1 | ` +
-		`while read id; do echo shutdown session $id | socat - '%[1]s'; done`
-	return fmt.Sprintf(command, strings.ReplaceAll(address, "'", `'\''`), host, pool)
 }

@@ -51,7 +51,9 @@ func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
 	}
 	queues := append(queuesOf(pools), globalQueue(answers[4])...)
 	reading := Reading{Backends: backendsOf(pools), Found: clue.AtBalancer{Queues: queues}}
-	if level := strings.TrimSpace(answers[3]); level == "user" || level == "operator" {
+	level := strings.TrimSpace(answers[3])
+	reading.Found.ListsSessions = level != "user"
+	if level == "user" || level == "operator" {
 		reading.ReadOnly = "its stats socket has level " + level + ", and changes need level admin"
 	}
 	return reading, nil

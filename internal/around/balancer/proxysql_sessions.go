@@ -30,12 +30,23 @@ type Session struct {
 	time      time.Duration // since its last packet
 	// inTransaction is true if it is idle, and keeps its connection for no other reason than a transaction.
 	inTransaction bool
+	// holds is true if it is idle with something that its client may count on for as long as it likes.
+	holds bool
 }
+
+// Bits of status_flags, from ProxySQL's include/mysql_connection.h. A savepoint exists only inside a transaction.
+const (
+	flagLockTables     = 0x10
+	flagTemporaryTable = 0x20
+	flagGetLock        = 0x40
+	flagSavepoint      = 0x800
+)
 
 // IsDiverted reports whether a query rule of galeratop lets the client wait for a server that does not exist.
 func (s Session) IsDiverted() bool { return s.hostgroup == emptyHostgroup }
 
-func (s *Session) isUnused() bool { return s.idle && s.time >= clue.LeastIdle && !s.inTransaction }
+// inUse reports whether a session must stay, however long it has been idle.
+func (s *Session) inUse() bool { return !s.idle || s.inTransaction || s.holds }
 
 // Sessions implements Proxy.
 func (p *proxySQL) Sessions(ctx context.Context) (all []Session, err error) {
@@ -70,6 +81,7 @@ func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Sess
 		if s.idle {
 			// ProxySQL does not show a transaction. It flags every other reason to keep a connection, such as a variable.
 			s.inTransaction = r.Num(8).V == 0 && p.setup.multiplexes
+			s.holds = r.Num(8).V&(flagLockTables|flagTemporaryTable|flagGetLock|flagSavepoint) != 0
 		} else {
 			s.Statement = scrub.Statement(r.Raw(9), textLength)
 		}
@@ -79,7 +91,7 @@ func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Sess
 }
 
 // EndUnused implements Proxy.
-func (p *proxySQL) EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error) {
+func (p *proxySQL) EndUnused(ctx context.Context, ids []uint64, idleFor time.Duration) (ended []uint64, err error) {
 	const outdatedAfter = 200 * time.Millisecond
 	err = p.withSetup(ctx, func() error {
 		all, err := p.readSessions(ctx, 1)
@@ -88,7 +100,8 @@ func (p *proxySQL) EndUnused(ctx context.Context, ids []uint64) (ended []uint64,
 		}
 		read := time.Now()
 		for _, s := range all {
-			if !s.isUnused() || !slices.Contains(ids, s.ID) || time.Since(read) > outdatedAfter {
+			unused := !s.inUse() && s.time >= idleFor
+			if !unused || !slices.Contains(ids, s.ID) || time.Since(read) > outdatedAfter {
 				continue
 			}
 			err := p.session.Exec(ctx, EndSession(s.ID))
@@ -112,7 +125,7 @@ func (p *proxySQL) addOrigins(ctx context.Context, origins map[string]clue.Origi
 		all, err := p.readSessions(ctx, 1)
 		for _, s := range all {
 			if s.SeenAs != "" {
-				origins[s.SeenAs] = clue.Origin{Host: s.Host, Balancer: p.settings.Name, Session: s.ID, InUse: !s.isUnused()}
+				origins[s.SeenAs] = clue.Origin{Host: s.Host, Balancer: p.settings.Name, Session: s.ID, InUse: s.inUse()}
 			}
 		}
 		return err
@@ -165,13 +178,18 @@ func queueOf(group int64, sessions []Session) clue.Queue {
 	idle, running := map[clue.Occupant]int{}, map[clue.Occupant]int{}
 	var forms sqltext.Forms
 	for _, s := range sessions {
+		if s.hostgroup != group {
+			continue
+		}
+		if s.SeenAs != "" {
+			q.Connections = append(q.Connections, s.connection())
+		}
 		switch {
-		case s.hostgroup != group:
 		case s.SeenAs == "":
 			q.Waiting, q.Wait = q.Waiting+1, max(q.Wait, s.time)
 		case s.idle && s.time >= time.Second && s.inTransaction:
 			q.InTransaction++
-		case s.idle && s.time >= time.Second:
+		case !s.inUse() && s.time >= time.Second:
 			idle[clue.Occupant{User: s.User, Host: s.Host}]++
 		case s.Statement != "":
 			running[clue.Occupant{User: s.User, Form: forms.Of(s.Statement)}]++
@@ -179,6 +197,14 @@ func queueOf(group int64, sessions []Session) clue.Queue {
 	}
 	q.Idle, q.Running = commonest(idle), commonest(running)
 	return q
+}
+
+func (s *Session) connection() clue.Connection {
+	c := clue.Connection{ID: s.ID, User: s.User, Host: s.Host, InUse: s.inUse()}
+	if s.idle {
+		c.Idle = s.time
+	}
+	return c
 }
 
 func commonest(counts map[clue.Occupant]int) (most clue.Occupant) {

@@ -444,12 +444,22 @@ func TestAFullPoolOfProxySQLNamesWhatOccupiesIt(t *testing.T) {
 	}
 	tables["stats_mysql_processlist"] = append(tables["stats_mysql_processlist"],
 		session("Sleep", "2", ""), session("Query", "3", "CALL pay(1)"), session("Connect", "", ""))
+	idle := clue.Connection{User: "shop", Host: "web7", Idle: 7 * time.Second}
+	connections := []clue.Connection{idle, idle, {User: "shop", Host: "web7", InUse: true}}
+	for _, flags := range []string{"16", "36", "64"} { // LOCK TABLES, a temporary table and a variable, GET_LOCK
+		holder := session("Sleep", flags, "")
+		holder["status_flags"], idle.InUse = flags, true
+		tables["stats_mysql_processlist"] = append(tables["stats_mysql_processlist"], holder)
+		connections = append(connections, idle)
+	}
 	want := []clue.Queue{{
 		Pool: "10", Limit: 3, Waiting: 1, Wait: 7 * time.Second, Idle: clue.Occupant{User: "shop", Host: "web7", Count: 2},
 		Running: clue.Occupant{User: "shop", Form: sqltext.Normalise("CALL pay(1)"), Count: 1},
+
+		Connections: connections,
 	}}
 	full := standin.StartProxySQL(t, standin.RemoteAdmin, tables)
-	if got := mustRead(t, clientOf(t, full.Settings())).Found.Queues; !slices.Equal(got, want) {
+	if got := mustRead(t, clientOf(t, full.Settings())).Found.Queues; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

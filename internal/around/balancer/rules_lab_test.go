@@ -268,7 +268,12 @@ func endsUnused(t *testing.T, n *cluster.Node) {
 	leaked, begun := session("SET @v = 1", "SELECT @v"), session("BEGIN")
 	busy := session("SET @v = 1")
 	go func() { _, _ = busy.ExecContext(t.Context(), "DO SLEEP(60)") }()
-	time.Sleep(clue.LeastIdle + time.Second)
+	holders := []*sql.Conn{
+		session("SELECT GET_LOCK('job', 0)"), session("CREATE TEMPORARY TABLE scratch (id INT)"),
+		session("CREATE TABLE locked (id INT PRIMARY KEY)", "LOCK TABLES locked READ"),
+	}
+	const idleFor = 3 * time.Second
+	time.Sleep(idleFor + time.Second)
 	fresh := session("SET @v = 1", "SELECT @v")
 	all, err := s.client.Sessions(t.Context())
 	cluster.Must(t, err)
@@ -276,9 +281,12 @@ func endsUnused(t *testing.T, n *cluster.Node) {
 	for i := range all {
 		ids[i] = all[i].ID
 	}
-	ended, err := s.client.EndUnused(t.Context(), ids)
+	ended, err := s.client.EndUnused(t.Context(), ids, idleFor)
 	cluster.Must(t, errors.Join(err, begun.PingContext(t.Context()), fresh.PingContext(t.Context())))
 	time.Sleep(2 * time.Second) // ProxySQL's threads end it at their next round
+	for _, conn := range holders {
+		cluster.Must(t, conn.PingContext(t.Context()))
+	}
 	if len(ended) != 1 || leaked.PingContext(t.Context()) == nil {
 		t.Errorf("ended %v, want only the leaked session", ended)
 	}

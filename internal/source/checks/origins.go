@@ -13,7 +13,7 @@ import (
 
 // origins asks the balancers whose the connections are, while idle ones fill a node.
 func (c *Site) origins() source.Source {
-	leaks := func(f model.Finding) bool { return f.Action == clue.CloseIdle }
+	leaks := func(f model.Finding) bool { return f.Blame.IdleFor > 0 }
 	return &source.Of[map[string]clue.Origin]{
 		ID: "true-clients", ForCluster: true, Every: 10 * time.Second, Timeout: timeout, Wait: source.UsualWait,
 		Applies: func(source.Job) bool { return len(c.Balancers) > 0 },
