@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
@@ -58,7 +57,7 @@ var reasonTexts = [reasons]string{
 	inTransaction: "inside a transaction",
 	unsorted:      "too new to rule out a transaction",
 	mayHold:       "possibly holding a transaction or a lock",
-	inUse:         "idle for less than 5 s",
+	inUse:         "not idle for long enough",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",
 	otherAccount:  "of another account",
@@ -80,7 +79,7 @@ func (v *Survey) spares(r *reading, t *thread) reason {
 	case v.byRule: // the rule says what to kill, whatever that costs
 		return none
 	case t.Idle():
-		return r.sparesIdle(t, clue.LeastIdle)
+		return r.sparesIdle(t, v.leastIdle())
 	}
 	return v.sparesStatement(t)
 }

@@ -216,8 +216,9 @@ func (w *sweeper) killMatches(ctx context.Context, read *reading, out *pass) err
 	if known := slices.DeleteFunc(slices.Clone(victims), unknown); len(known) > 0 && !w.picked {
 		victims, out.unfinished = known, out.unfinished || len(known) < len(victims)
 	}
-	err := w.kill(ctx, victims, out)
+	err := w.kill(ctx, slices.Clone(victims), out)
 	missed := !w.repeats() && out.killed < len(out.sent)
+	err = cmp.Or(err, w.freeSlots(ctx, victims, out))
 	w.sweptOnce = w.sweptOnce || (err == nil && !out.unfinished && !missed)
 	return err
 }

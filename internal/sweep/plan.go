@@ -48,8 +48,9 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 	}
 	if v.Idle {
 		p.Action = clue.CloseIdle
-		p.Steps = []actions.Step{v.step(s, "KILL CONNECTION for each that is idle for 5 s and has no transaction")}
+		p.Steps = []actions.Step{v.step(s, v.idleStep())}
 		v.addIdleEffects(p)
+		v.addSlotEffects(s, p)
 	} else {
 		p.Steps = []actions.Step{v.step(s, "KILL for each copy of statement "+v.digest())}
 		v.addKillEffects(s, p)

@@ -165,7 +165,7 @@ func (w *sweeper) endSessions(ctx context.Context, victims []*thread, out *pass)
 		if len(ids) == 0 {
 			continue
 		}
-		ended, err := p.EndUnused(ctx, ids)
+		ended, err := p.EndUnused(ctx, ids, w.job.leastIdle())
 		for _, id := range ended {
 			w.noteKill(bySession[id], fmt.Sprintf("%s, on %s", balancer.EndSession(id), name), w.options.Clock(), nil, out)
 		}

@@ -281,7 +281,7 @@ func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures pr
 // readOrigins asks the balancers for the true clients. The answer is renewed before a new connection, which may have
 // the port of an old one, can count as idle.
 func (r *reader) readOrigins(ctx context.Context) (err error) {
-	const lasts = clue.LeastIdle / 2
+	const lasts = 2500 * time.Millisecond
 	if time.Since(r.originsAt) < lasts {
 		return nil
 	}

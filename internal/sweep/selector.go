@@ -32,6 +32,8 @@ type Selector struct {
 	Table string // if set, all slow SELECTs on this table take the place of Form
 	Idle  bool   // connections that are idle and have no transaction take the place of Form
 	Host  string // the client host of the idle connections; Look finds the one that leaks
+	// IdleFor and IdleForAll are those of the finding's clue.Blame.
+	IdleFor, IdleForAll time.Duration
 
 	// Broad also takes what is spared at first: the copies inside a transaction, or the idle connections of all hosts.
 	Broad bool

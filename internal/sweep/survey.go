@@ -167,7 +167,7 @@ func (s *Selector) suggests(t *thread) bool {
 	case s.User != "" && t.User != s.User:
 		return false
 	case s.Idle:
-		return t.Idle() && t.Time >= clue.LeastIdle
+		return t.Idle() && t.Time >= s.leastIdle()
 	case t.form == "" || !t.Active():
 		return false
 	case s.Table != "":

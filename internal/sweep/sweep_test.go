@@ -49,6 +49,7 @@ func surveyed(hint Selector, all ...thread) *Survey {
 func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 	const spared, query, connection = "", "KILL QUERY ID 70", "KILL CONNECTION 7"
 	chosen, sleeper := runs("email = 'a'"), listed("web", "Sleep", "")
+	sleeper.Time = time.Minute
 	statement := surveyed(Selector{Form: chosen.form}, chosen)
 	kill, limit := &job{Survey: statement}, &job{Survey: statement, limit: 1}
 	idle := &job{Survey: surveyed(Selector{User: "web", Idle: true}, sleeper)}

@@ -358,9 +358,6 @@ func digestLines(e *console.Env, v *sweep.Survey) (lines []string) {
 func selectorLines(e *console.Env, v *sweep.Survey) (lines []string) {
 	const shown, oneLine, threeLines = 2, 72, 220
 	switch {
-	case v.Idle && v.Origin.Command != "" && !v.Broad && !e.Privacy:
-		const lead = "To end ALL sessions of that host, busy ones too, run on "
-		return []string{lead + v.Origin.Balancer + ":", v.Origin.Command}
 	case v.Idle:
 		return nil
 	case v.Filter == nil && v.Table == "":

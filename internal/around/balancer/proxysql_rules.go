@@ -21,9 +21,9 @@ type Proxy interface {
 	Client
 	// Sessions lists the clients that have a connection to a server, or wait for one.
 	Sessions(ctx context.Context) ([]Session, error)
-	// EndUnused ends those of some sessions that are still idle and have no transaction.
-	// It may leave some for the next call.
-	EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error)
+	// EndUnused ends those of some sessions that are idle for so long, without a transaction, a lock or a
+	// temporary table. It may leave some for the next call.
+	EndUnused(ctx context.Context, ids []uint64, idleFor time.Duration) (ended []uint64, err error)
 	// Digests lists the statements of an account that have ended at least once, the most recent first.
 	Digests(ctx context.Context, user string) ([]Digest, error)
 	// HasTransactions reports whether an account has sent transactions, and each stays in its hostgroup.
