@@ -90,7 +90,8 @@ func TestTheLimitIsRaisedAsFarAsMemoryAllows(t *testing.T) {
 	withMemory := func(left, limit int64) change {
 		return func(_ int, _, b, _ *model.Node) {
 			b.Host = &model.HostUsage{
-				Reading: model.Reading{At: b.Sample.At}, MemoryLeft: model.N(left << 20), MemoryLimit: model.N(limit << 20),
+				Reading:    model.Reading{At: b.Sample.At},
+				MemoryLeft: model.N(left << 20), MemoryLimit: model.N(limit << 20),
 			}
 		}
 	}

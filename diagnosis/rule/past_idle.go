@@ -38,7 +38,7 @@ type pause struct {
 }
 
 // UnusedAfter returns the idleness from which a connection of an account and a client host is unused. It alone decides
-// that, for nodes and balancers. An empty host stands for all. watched is how long the connections have been in the way.
+// that, for nodes and balancers. An empty host stands for all. watched is how long the node or pool has been full.
 func (m *Idleness) UnusedAfter(user, host string, watched time.Duration) time.Duration {
 	after := clue.LeastIdle
 	if watched < IdleWatch {
@@ -93,8 +93,9 @@ func (m *Idleness) update(s *model.Snapshot) {
 			place.update(b.Asked, all, 0)
 		}
 	}
+	isOld := func(_ uint64, p pause) bool { return s.At.Sub(p.ended) > max(longIdle, 2*p.Idle) }
 	for _, place := range m.places {
-		maps.DeleteFunc(place.pauses, func(_ uint64, p pause) bool { return s.At.Sub(p.ended) > max(longIdle, 2*p.Idle) })
+		maps.DeleteFunc(place.pauses, isOld)
 	}
 }
 

@@ -117,7 +117,9 @@ func Origins(ctx context.Context, all []Client) (origins map[string]clue.Origin,
 		for seenAs, s := range sessions {
 			host := model.WithoutPort(s.client)
 			if isHAProxyName(host) {
-				origins[seenAs] = clue.Origin{Host: host, Balancer: socket.settings.Name, Stream: s.id, Address: s.client}
+				origins[seenAs] = clue.Origin{
+					Host: host, Balancer: socket.settings.Name, Stream: s.id, Address: s.client,
+				}
 			}
 		}
 	}
