@@ -57,7 +57,7 @@ var reasonTexts = [reasons]string{
 	inTransaction: "inside a transaction",
 	unsorted:      "too new to rule out a transaction",
 	mayHold:       "possibly holding a transaction or a lock",
-	inUse:         "not idle for long enough",
+	inUse:         "not idle for that long yet",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",
 	otherAccount:  "of another account",

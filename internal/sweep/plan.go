@@ -130,9 +130,9 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 }
 
 func (v *Survey) addIdleEffects(p *actions.Plan) {
-	const text = "%d of the account's %s %s closed. A client that uses one again gets an error."
-	verb := phrase.Agree(v.victims, "is", "are")
-	risk.Add(p, fmt.Sprintf(text, v.victims, phrase.Count(v.connections, "connection"), verb))
+	const text = "Those idle for %s are closed, now %d of the account's %d. " +
+		"A client that uses one again gets an error."
+	risk.Add(p, fmt.Sprintf(text, phrase.Span(v.leastIdle()), v.victims, v.connections))
 	risk.AddUnknown(p, idleUnknown)
 	parts, spared := v.sparedParts()
 	if rest := v.connections - v.victims - spared; rest > 0 {
