@@ -125,7 +125,9 @@ func (p *proxySQL) addOrigins(ctx context.Context, origins map[string]clue.Origi
 		all, err := p.readSessions(ctx, 1)
 		for _, s := range all {
 			if s.SeenAs != "" {
-				origins[s.SeenAs] = clue.Origin{Host: s.Host, Balancer: p.settings.Name, Session: s.ID, InUse: s.inUse()}
+				origins[s.SeenAs] = clue.Origin{
+					Host: s.Host, Balancer: p.settings.Name, Session: s.ID, InUse: s.inUse(),
+				}
 			}
 		}
 		return err
