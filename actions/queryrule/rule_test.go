@@ -19,6 +19,7 @@ const search = "SELECT v FROM t WHERE id = 1"
 
 func on(flavour model.Flavour, release model.Release) *model.Snapshot {
 	n := &model.Node{ID: "db1", Sample: &model.Sample{Server: model.Server{Flavour: flavour, Release: release}}}
+	n.Link, n.Sample.Status.ClusterStatus = model.LinkUp, model.Primary
 	return &model.Snapshot{Cluster: "shop", Nodes: []*model.Node{n}}
 }
 

@@ -15,6 +15,8 @@ type AtBalancer struct {
 	// EditsAside is true while a galeratop has put other people's pending edits aside. That lasts only a moment, unless
 	// it loses its connection.
 	EditsAside bool
+	// ListsSessions is true for an HAProxy whose socket tells which connections come through it.
+	ListsSessions bool
 }
 
 // Queue is a pool of a balancer whose connections are all in use.
@@ -29,10 +31,12 @@ type Queue struct {
 	Refused bool
 	// Frontend is true for HAProxy's limit of sessions. Its clients wait in the kernel, where nobody counts them.
 	Frontend bool
-	// Idle is the client host with the most unused connections, and Running the commonest statement. Only ProxySQL tells.
+	// Idle is the client host with the most idle connections, and Running the commonest statement. Only ProxySQL tells.
 	Idle, Running Occupant
 	// InTransaction counts the idle sessions that have one. They are not part of Idle.
 	InTransaction int
+	// Connections are the sessions that have a connection of the pool. Only ProxySQL tells.
+	Connections []Connection
 }
 
 // Occupant is some connections of a pool that have something in common.

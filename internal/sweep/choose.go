@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -53,7 +52,7 @@ var reasonTexts = [reasons]string{
 	inTransaction: "inside a transaction",
 	unsorted:      "too new to rule out a transaction",
 	mayHold:       "possibly holding a transaction or a lock",
-	inUse:         "idle for less than 5 s",
+	inUse:         "not idle for that long yet",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",
 	otherAccount:  "of another account",
@@ -69,7 +68,7 @@ func (v *Survey) decide(r *reading, t *thread) (ending, reason) {
 	case v.Filter != nil && !v.Filter.Certain(&t.Thread):
 		return leftAlone, tooLong
 	case t.Idle():
-		return closeUnless(r.sparesIdle(t, clue.LeastIdle))
+		return closeUnless(r.sparesIdle(t, v.leastIdle()))
 	}
 	how, why := safeEnding(t)
 	if why = cmp.Or(why, v.sparesStatement(t)); why != none {

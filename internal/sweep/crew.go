@@ -94,7 +94,9 @@ func (c *crew) post(r *actions.Runner) *post {
 		chosen = c.newPolicy()
 	}
 	from := reader{options: &r.Options, typed: c.Filter != nil, withIdle: c.Idle || c.withIdle}
-	return &post{sweeper: newSweeper(from, chosen, &c.stopped), crew: c}
+	p := &post{sweeper: newSweeper(from, chosen, &c.stopped), crew: c}
+	p.idleFor = c.leastIdle()
+	return p
 }
 
 func (p *post) work(ctx context.Context, r *actions.Runner, node string) {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
@@ -17,6 +18,7 @@ type sweeper struct {
 	policy  policy
 	stopped *atomic.Bool
 	budget  cost.Budget
+	idleFor time.Duration // how long a session of ProxySQL must have been idle to be ended there
 
 	last     map[uint64]Sighting // the copies of the last pass
 	spared   map[uint64]bool     // of those, the ones that were counted as spared
@@ -100,7 +102,8 @@ func (w *sweeper) killDue(ctx context.Context, out *pass, examines bool) error {
 		listed := listedFirst(victims)
 		victims, out.unfinished = listed, out.unfinished || len(listed) < len(victims)
 	}
-	return w.kill(ctx, victims, out)
+	err := w.kill(ctx, slices.Clone(victims), out)
+	return cmp.Or(err, w.freeSlots(ctx, victims, out))
 }
 
 // examine reads what decides on a statement beyond its row.

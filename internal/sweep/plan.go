@@ -43,8 +43,9 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 	risk.Add(p, Dangers(v.NodesIn(s), culprit.NoSign, false)...)
 	if v.Idle {
 		p.Action = clue.CloseIdle
-		p.Steps = []actions.Step{v.Step(s, "KILL CONNECTION for each that is idle for 5 s and has no transaction")}
+		p.Steps = []actions.Step{v.Step(s, v.idleStep())}
 		v.addIdleEffects(p)
+		v.addSlotEffects(s, p)
 	} else {
 		p.Steps = []actions.Step{v.Step(s, "KILL for each copy of statement "+v.Digest())}
 		v.addKillEffects(s, p)
@@ -126,9 +127,9 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 }
 
 func (v *Survey) addIdleEffects(p *actions.Plan) {
-	const text = "%d of the account's %s %s closed. A client that uses one again gets an error."
-	verb := phrase.Agree(v.victims, "is", "are")
-	risk.Add(p, fmt.Sprintf(text, v.victims, phrase.Count(v.Connections, "connection"), verb))
+	const text = "Those idle for %s are closed, now %d of the account's %d. " +
+		"A client that uses one again gets an error."
+	risk.Add(p, fmt.Sprintf(text, phrase.Span(v.leastIdle()), v.victims, v.Connections))
 	risk.AddUnknown(p, IdleUnknown)
 	parts, spared := v.sparedParts()
 	if rest := v.Connections - v.victims - spared; rest > 0 {

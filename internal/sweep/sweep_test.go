@@ -116,6 +116,7 @@ func TestAListOfTransactionsIsAsOldAsTheLastPauseOfItsReadings(t *testing.T) {
 
 func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 	chosen, sleeper := with(runs("email = 'a'"), func(t *thread) { t.autocommit = true }), listed("web", "Sleep", "")
+	sleeper.Time = time.Minute
 	of := func(hint Selector, all ...thread) repeated { return repeated{Survey: surveyed(hint, all...)} }
 	kill := of(Selector{Form: chosen.form}, chosen)
 	limit := surplus{kill, 1}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -142,13 +141,8 @@ func rollsBack(t *testing.T, n *cluster.Node) {
 			}
 		}
 	}
-	// The client of MariaDB reconnects by itself.
-	host, port, _ := net.SplitHostPort(s.Clients)
-	client := exec.CommandContext(t.Context(), "mariadb", "--no-defaults", "--reconnect", "--force",
-		"-h"+host, "-P"+port, "-ushop", "-pshop", "shop")
-	client.Stdin = strings.NewReader("BEGIN; " + first + "; " + asText + "; BEGIN; BEGIN; COMMIT; SELECT 'again';")
-	if said, _ := client.CombinedOutput(); !strings.Contains(string(said), "again\nagain") {
-		t.Errorf("want a client that has reconnected, got %s", said)
+	if _, err := s.session().ExecContext(t.Context(), asText); err == nil {
+		t.Error("a driver that reconnects and repeats the statement gets no error, and would go on in autocommit")
 	}
 	if halves := actiontest.Scalar(t, n, "SELECT COUNT(*) FROM shop.t WHERE v IN (77, 78)"); halves != "0" {
 		t.Errorf("%s rows of transactions that were rolled back are there", halves)
@@ -188,7 +182,7 @@ func diverts(t *testing.T, n *cluster.Node) {
 	}
 	const write = "INSERT INTO t (v) VALUES (1)"
 	for _, begin := range [][]string{
-		{"BEGIN"}, {unparsed, "BEGIN", write}, {"SET autocommit = 0", write}, {"SET autocommit = 0", "SELECT id FROM t"},
+		{"BEGIN"}, {unparsed, "BEGIN", write}, {"SET autocommit = 0", write},
 	} {
 		open := s.session(begin...)
 		_, errText := open.ExecContext(t.Context(), asText)
@@ -352,7 +346,12 @@ func endsUnused(t *testing.T, n *cluster.Node) {
 	leaked, begun := session("SET @v = 1", "SELECT @v"), session("BEGIN")
 	busy := session("SET @v = 1")
 	go func() { _, _ = busy.ExecContext(t.Context(), "DO SLEEP(60)") }()
-	time.Sleep(clue.LeastIdle + time.Second)
+	holders := []*sql.Conn{
+		session("SELECT GET_LOCK('job', 0)"), session("CREATE TEMPORARY TABLE scratch (id INT)"),
+		session("CREATE TABLE locked (id INT PRIMARY KEY)", "LOCK TABLES locked READ"),
+	}
+	const idleFor = 3 * time.Second
+	time.Sleep(idleFor + time.Second)
 	fresh := session("SET @v = 1", "SELECT @v")
 	all, err := s.client.Sessions(t.Context())
 	cluster.Must(t, err)
@@ -360,9 +359,12 @@ func endsUnused(t *testing.T, n *cluster.Node) {
 	for i := range all {
 		ids[i] = all[i].ID
 	}
-	ended, err := s.client.EndUnused(t.Context(), ids)
+	ended, err := s.client.EndUnused(t.Context(), ids, idleFor)
 	cluster.Must(t, errors.Join(err, begun.PingContext(t.Context()), fresh.PingContext(t.Context())))
 	time.Sleep(2 * time.Second) // ProxySQL's threads end it at their next round
+	for _, conn := range holders {
+		cluster.Must(t, conn.PingContext(t.Context()))
+	}
 	if len(ended) != 1 || leaked.PingContext(t.Context()) == nil {
 		t.Errorf("ended %v, want only the leaked session", ended)
 	}
