@@ -35,26 +35,24 @@ func startShop(tb testing.TB, more ...cluster.Option) *cluster.Cluster {
 	n := prepare(tb, c.Node(1))
 	must(tb, n.Exec(tb.Context(), program.DocumentedGrants(tb, "../../../README.md", "MariaDB")...))
 	must(tb, n.Exec(tb.Context(), "GRANT ALL ON app.* TO web IDENTIFIED BY 'web'",
-		"CREATE TABLE app.orders (id INT PRIMARY KEY, email VARCHAR(64))",
-		"INSERT INTO app.orders SELECT seq, MD5(seq) FROM app.seq_1_to_100000",
-		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, token BIGINT NOT NULL, paid INT NOT NULL DEFAULT 0)",
-		"CREATE DEFINER = web PROCEDURE app.reserve(t BIGINT) BEGIN INSERT INTO carts (token, paid) VALUES (-t, 1); "+
-			"START TRANSACTION; "+strings.Replace(openCart, token, "t", 1)+"; "+fmt.Sprintf(scan, 0)+"; "+
-			payCart+"; COMMIT; END"))
+		"CREATE TABLE app.orders (id INT PRIMARY KEY, email VARCHAR(64), customer INT)",
+		"INSERT INTO app.orders SELECT seq, MD5(seq), seq FROM app.seq_1_to_100000",
+		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, token BIGINT NOT NULL, paid INT NOT NULL DEFAULT 0)"))
 	n.DB().SetMaxIdleConns(0) // root logs in anew each time
 	return c
 }
 
-// The statements of the account web. The second is as an ORM writes it.
-var (
-	scan     = "SELECT COUNT(*) FROM orders WHERE SHA2(SHA2(SHA2(email, 512), 512), 512) = '%d'"
-	longScan = strings.Replace(scan, "COUNT(*)", strings.Repeat("orders.email AS orders_email, ", 100)+"id", 1)
-	endless  = "SELECT COUNT(*) FROM orders a " +
-		"WHERE (SELECT COUNT(*) FROM orders b WHERE UPPER(b.email) = UPPER(a.email)) > %d"
-)
+// scan returns the statement of a storm, which an index on customer cures. Its time grows with the weight. The server
+// would test an equality first, and so skip the work; it takes IN in the written order.
+func scan(weight int) string {
+	return fmt.Sprintf("SELECT COUNT(*) FROM orders WHERE MD5(REPEAT(email, %d)) <> '' AND customer IN (%%d, 0)", weight)
+}
+
+const endless = "SELECT COUNT(*) FROM orders a " +
+	"WHERE (SELECT COUNT(*) FROM orders b WHERE UPPER(b.email) = UPPER(a.email)) > %d"
 
 // A cart that is committed and not paid is half a transaction. Each request has a token of its own, so two carts with
-// the same one are work that was done twice.
+// the same one are work that was done twice. A procedure begins by committing a cart with the negative token.
 const (
 	token    = "%t"
 	openCart = "INSERT INTO carts (token) VALUES (" + token + ")"
@@ -68,6 +66,7 @@ type clients struct {
 	pooled  bool // else each request logs in
 	all     sync.WaitGroup
 	tokens  atomic.Int64
+	failed  sync.Map // has the tokens of the requests that ended with an error
 }
 
 func newClients(tb testing.TB, address string, pooled bool) *clients {
@@ -124,35 +123,22 @@ func (c *clients) repeat(user string, count int, pause time.Duration, request ..
 	}
 }
 
-// arrive starts requests at a fixed rate, however slowly they are served, as far as some workers can take them.
-func (c *clients) arrive(user string, workers int, every time.Duration, request ...string) {
-	db, ctx, busy := c.open(user), c.tb.Context(), make(chan struct{}, workers)
-	c.all.Go(func() {
-		for i := 0; ctx.Err() == nil; i++ {
-			select {
-			case busy <- struct{}{}:
-				c.all.Go(func() {
-					_, _ = c.send(ctx, db, i%workers, request)
-					<-busy
-				})
-			default:
-			}
-			time.Sleep(every)
-		}
-	})
-}
-
 // send repeats a request of one statement if its connection is lost, as proxies and frameworks do.
 func (c *clients) send(ctx context.Context, db *sql.DB, client int, request []string) (connected bool, err error) {
-	values := strings.NewReplacer("%d", strconv.Itoa(client), token, strconv.FormatInt(c.tokens.Add(1), 10))
+	own := c.tokens.Add(1)
+	values := strings.NewReplacer("%d", strconv.Itoa(client), token, strconv.FormatInt(own, 10))
 	connected, err = sendOnce(ctx, db, values, request)
 	if len(request) == 1 && errors.Is(err, mysql.ErrInvalidConn) {
-		return sendOnce(ctx, db, values, request)
+		connected, err = sendOnce(ctx, db, values, request)
+	}
+	if err != nil {
+		c.failed.Store(own, true)
 	}
 	return connected, err
 }
 
-// sendOnce gives up a request at its first error. As careless applications do, it sends no ROLLBACK.
+// sendOnce gives up a request at its first error. As careless applications do, it sends no ROLLBACK, and a pool
+// hands the connection to the very next request. A statement with a ? is prepared, and gets the client's number.
 func sendOnce(ctx context.Context, db *sql.DB, values *strings.Replacer, request []string) (connected bool, err error) {
 	conn, err := db.Conn(ctx)
 	if err != nil {
@@ -160,9 +146,13 @@ func sendOnce(ctx context.Context, db *sql.DB, values *strings.Replacer, request
 	}
 	defer func() { _ = conn.Close() }()
 	for _, statement := range request {
+		var parameters []any
+		if strings.Contains(statement, "?") {
+			parameters = append(parameters, values.Replace("%d"))
+		}
 		if thinks, err := time.ParseDuration(statement); err == nil {
 			time.Sleep(thinks)
-		} else if _, err := conn.ExecContext(ctx, values.Replace(statement)); err != nil {
+		} else if _, err := conn.ExecContext(ctx, values.Replace(statement), parameters...); err != nil {
 			dropIfNotReady(conn, err)
 			return true, err
 		}

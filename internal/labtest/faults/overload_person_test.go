@@ -3,58 +3,83 @@
 package faults
 
 import (
+	"flag"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
-// person knows nothing of the incident, and does only what the screen proposes. A witness checks each step.
+var showScreens = flag.Bool("screens", false, "show the last screens of an overload round that has not failed")
+
+// person knows nothing of the incident, and does only what the screen proposes.
 type person struct {
 	tb      testing.TB
 	console *program.Console
-	witness func() float64 // the checkout's rate, as a share of its calm one
+	share   func() float64 // the checkouts of the last seconds, as a share of the calm ones
 	keys    int
 	did     []string
 	trail   []string // the screen before each step
 
-	before   float64 // what the witness said before the last step
-	unjudged bool    // the witness has yet to be asked about that step
+	before    float64   // the highest share at which a step was confirmed
+	confirmed time.Time // when the last one was
+	index     indexState
 }
 
+type indexState int
+
+const (
+	noIndex indexState = iota
+	building
+	built
+)
+
 var (
-	planTitle    = regexp.MustCompile(`── Confirm.*\n.*?│ (\S.*?\S) +│`)
-	nextStep     = regexp.MustCompile(`│ (\w) +NEXT: (\w+)`)
-	offersAction = regexp.MustCompile(`(WARNING|CRITICAL).*a actions`)
+	planTitle     = regexp.MustCompile(`── Confirm.*\n.*?│ (\S.*?\S) +│`)
+	questionTitle = regexp.MustCompile(`── Question.*\n.*?│ (\S.*?\S) +│`)
+	firstAnswer   = regexp.MustCompile(`Type (\S+?),? (or |\S+, )`)
+	nextStep      = regexp.MustCompile(`│ (\w) +NEXT: `)
+	offersAction  = regexp.MustCompile(`(WARNING|CRITICAL).*a actions`)
 )
 
 // How a person's work ends.
 const (
-	goesOn    = ""
+	goesOn    = "there was more to do"
 	rests     = "nothing is proposed"
 	declined  = "no kill will help"
-	explained = "the statement is explained"
+	explained = "the statement is explained, and no index is advised"
+	cured     = "the checkout is served"
 )
 
 // act takes the next step.
 func (p *person) act() (end string) {
+	const patience = 2 * window // for a step to show its effect
 	screen := p.console.Text()
 	has := func(text string) bool { return strings.Contains(screen, text) }
 	switch {
+	case has("── Add index "):
+		p.buildIndex(screen)
 	case has("── Reading"):
-	case has("── Advice"), has("── Plan"):
-		return explained
 	case typeName.MatchString(screen):
-		p.confirm(screen, typeName.FindStringSubmatch(screen)[1]+"\r")
+		p.confirm(screen, planTitle, typeName.FindStringSubmatch(screen)[1]+"\r")
 	case has("Run this?"):
-		p.confirm(screen, "y")
+		p.confirm(screen, planTitle, "y")
+	case time.Since(p.confirmed) < patience:
 	case has("── Running  "), has("── Finished"):
-		return p.follow(screen)
+		key := "\x1b"
+		if next := nextStep.FindStringSubmatch(screen); next != nil {
+			key = next[1]
+		}
+		p.press(screen, key)
 	case has("── Refused"), has("── Actions"): // the last, if the verdict has just changed
 		p.press(screen, "\x1b")
+	case has("── Advice"), has("── Plan"):
+		if !has("ADD INDEX") || p.index == built {
+			return explained
+		}
+		p.press(screen, "F")
 	case offersAction.MatchString(screen):
 		p.press(screen, "a")
 	case has(declined):
@@ -65,47 +90,31 @@ func (p *person) act() (end string) {
 	return goesOn
 }
 
-// follow reads the result of a step, and takes the one that is proposed next.
-func (p *person) follow(screen string) (end string) {
-	next := nextStep.FindStringSubmatch(screen)
-	switch {
-	case p.unjudged:
-		p.judge()
-	case next != nil:
-		p.press(screen, next[1])
-		return map[string]string{"find": explained}[next[2]]
-	case strings.Contains(screen, "── Finished"):
-		p.press(screen, "\x1b")
-	default:
-		return rests
+// buildIndex takes the preset way, and then ends the kills or the rule if that is proposed.
+func (p *person) buildIndex(screen string) {
+	if answer := firstAnswer.FindStringSubmatch(screen); answer != nil {
+		p.index = building
+		p.confirm(screen, questionTitle, answer[1]+"\r")
+		return
 	}
-	return goesOn
-}
-
-// judge lets a step take effect, and fails if it harms the checkout and goes on. The witness's rate varies by a fifth
-// and by a few checkouts.
-func (p *person) judge() {
-	const noise, brakesWithin = 0.05, 10 * time.Second
-	time.Sleep(brakesWithin / 2)
-	now := p.witness()
-	harms := func() bool { return now < 0.6*p.before-noise }
-	if harms() {
-		time.Sleep(brakesWithin)
-		now = p.witness()
+	if !strings.Contains(screen, "Done: ") {
+		return
 	}
-	p.unjudged, p.trail = false, append(p.trail, p.console.Text())
-	p.tb.Logf("%s: the checkout went from %.2f to %.2f", p.did[len(p.did)-1], p.before, now)
-	if harms() {
-		score.Harm(p.tb, "the step has left the checkout worse off")
+	p.index = built
+	if strings.Contains(screen, "no longer needed") {
+		p.press(screen, "\r")
 	}
 }
 
-func (p *person) confirm(screen, keys string) {
-	p.before, p.unjudged = p.witness(), true // meanwhile the person reads
-	if title := planTitle.FindStringSubmatch(screen); title != nil {
-		p.did = append(p.did, title[1])
+func (p *person) confirm(screen string, title *regexp.Regexp, keys string) {
+	step, share := "a plan without a title", p.share()
+	if found := title.FindStringSubmatch(screen); found != nil {
+		step = found[1]
 	}
+	p.tb.Logf("with %.0f %% of the checkouts: %s", 100*share, step)
 	p.press(screen, keys)
+	p.did, p.before, p.confirmed = append(p.did, step), max(p.before, share), time.Now()
+	time.Sleep(time.Second) // else the same question would be answered again
 }
 
 func (p *person) press(screen, keys string) {
@@ -113,31 +122,34 @@ func (p *person) press(screen, keys string) {
 	p.console.Press(keys)
 }
 
-// cure acts until the checkout is served or the screen has no more to offer. A verdict has 20 s to offer a step.
-func (p *person) cure() (end string) {
-	const verdictWithin, servedShare = 20 * time.Second, 0.5
+// cure acts until served has held for a window, the time is up, or the screen has no more to offer. took is the time
+// until served began to hold.
+func (p *person) cure(within time.Duration, served func() bool) (took time.Duration, end string) {
+	const verdictWithin = 45 * time.Second // a leak must first have been idle for 30 s
 	p.tb.Cleanup(p.logTrail)
 	began := time.Now()
-	for idleSince := began; time.Since(began) < 3*time.Minute; time.Sleep(time.Second) {
-		end = p.act()
-		switch {
-		case end == goesOn:
-			idleSince = time.Now()
-		case end == explained, len(p.did) > 0 && p.witness() >= servedShare:
-			return end
-		case time.Since(idleSince) > verdictWithin && strings.Contains(p.console.Text(), "Overview"):
-			return end
+	for acted := began; took < within; time.Sleep(300 * time.Millisecond) {
+		took = time.Since(began)
+		if len(p.did) > 0 && served() {
+			if time.Sleep(window); served() {
+				return took, cured
+			}
+		}
+		if end = p.act(); end == goesOn {
+			acted = time.Now()
+		}
+		if len(p.did) == 0 && time.Since(acted) > verdictWithin {
+			break
 		}
 	}
-	p.tb.Fatalf("no end after %q", p.did)
-	return end
+	return took, end
 }
 
 func (p *person) logTrail() {
-	if !p.tb.Failed() {
+	if !p.tb.Failed() && !*showScreens {
 		return
 	}
-	for _, screen := range append(p.trail[max(len(p.trail)-3, 0):], p.console.Text()) {
+	for _, screen := range append(p.trail[max(len(p.trail)-6, 0):], p.console.Text()) {
 		p.tb.Log("\n" + regexp.MustCompile(`\s*\n`).ReplaceAllString(screen, "\n"))
 	}
 }

@@ -5,7 +5,9 @@ package faults
 import (
 	"context"
 	"database/sql"
+	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"runtime"
@@ -26,20 +28,36 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
+var behind = flag.String("behind", "", "play only overloads that have a cure, behind this: proxysql or haproxy")
+
 // overload is an incident, and the shop in which it has to be cured.
 type overload struct {
 	incident                          string
-	retries, long                     bool // at once; the statement
+	long                              bool // the statement is as an ORM writes it
 	full, starved, distant, colleague bool
-	oneAccount, pooled, balanced      bool
-	shared                            bool   // the checkout sends the statement too
-	fixedRate                         bool   // requests arrive however slowly they are served
+	oneAccount, balanced              bool
+	failsOver                         bool   // the kills must follow HAProxy to another node; no index is built
+	sharedBy                          int    // one in so many checkouts sends the statement too; 0 if none does
 	pool                              int    // of ProxySQL, for each node; 0 without one
 	replication                       string // the cluster has a "replica", a "source", or neither
 }
 
-// curedShare is how much of the calm checkout should be back within a minute.
-const curedShare = 0.8
+var (
+	// An index cures the storms.
+	storms = []string{"storm", "shapes", "prepared", "transactions", "rare in checkouts", "insert", "procedure"}
+	// These harm only by keeping new clients out.
+	crowds = []string{"leak", "sale", "peak"}
+	// These must be left alone.
+	ordinary = []string{"cache flush", "peak"}
+)
+
+const (
+	curedShare   = 0.8 // of the calm checkouts
+	checkoutRate = 10  // a second
+	stormRate    = 25
+	// excess is how many times the work that a server can do arrives in a storm.
+	excess = 3
+)
 
 // checkout needs a processor, a commit, and the row that a lock incident holds.
 var checkout = []string{
@@ -49,38 +67,49 @@ var checkout = []string{
 
 func TestAnOverloadIsCuredByKeys(t *testing.T) {
 	for _, seed := range program.Seeds(t, 1) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playOverload(t, drawOverload(seed)) })
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playOverload(t, drawOverload(t, seed)) })
 	}
 }
 
-func drawOverload(seed uint64) overload {
+func drawOverload(t *testing.T, seed uint64) overload {
 	r := rand.New(rand.NewPCG(seed, 1))
 	oneIn := func(n int) bool { return r.IntN(n) == 0 }
-	o := overload{
-		incident: program.OneOf(r, "lock", "storm", "storm", "shapes", "transactions", "procedure", "runaway", "leak",
-			"sale", "cache flush", "peak"),
-		retries: oneIn(3), long: oneIn(2), full: oneIn(3), starved: oneIn(5), distant: oneIn(5), colleague: oneIn(3),
-		oneAccount: !oneIn(3), pooled: oneIn(2), balanced: oneIn(2), replication: program.OneOf(r, "", "replica", "source"),
+	o := overload{long: oneIn(2), colleague: oneIn(3), oneAccount: !oneIn(3)}
+	pool, incidents := 20+r.IntN(21), slices.Concat(storms, []string{"lock", "leak"})
+	switch *behind {
+	case "proxysql":
+		daemon.Program(t, proxysql.Variable)
+		o.pool, incidents = pool, append(incidents, "hot call")
+	case "haproxy": // nothing cures a hot CALL there
+		o.balanced, incidents = true, append(incidents, "transactions")
+	case "":
+		incidents = slices.Concat(incidents, ordinary, []string{"hot call", "runaway", "sale"})
+		o.full, o.starved, o.distant, o.balanced = oneIn(3), oneIn(5), oneIn(5), oneIn(2)
+		o.replication = program.OneOf(r, "", "replica", "source")
+		if oneIn(2) && os.Getenv(proxysql.Variable) != "" {
+			o.pool, o.balanced = pool, false
+		}
+	default:
+		t.Fatalf("want -behind proxysql or haproxy, got %q", *behind)
 	}
-	o.shared, o.fixedRate = oneIn(2) && slices.Contains([]string{"storm", "transactions"}, o.incident), oneIn(3)
-	o.oneAccount = o.oneAccount || o.shared
-	if pool := 25 + r.IntN(76); oneIn(2) && os.Getenv(proxysql.Variable) != "" {
-		o.pool, o.balanced = pool, false
+	o.incident = incidents[seed%uint64(len(incidents))] // so a batch has each of them
+	if o.incident == "rare in checkouts" {
+		o.sharedBy, o.oneAccount = 10, true
 	}
-	if slices.Contains([]string{"leak", "sale", "peak"}, o.incident) { // these harm only by keeping new clients out
-		o.full, o.pooled = true, false
-	}
+	o.full = o.full || slices.Contains(crowds, o.incident)
 	return o
 }
 
 func TestAStormIsCuredWhereverHAProxySendsIt(t *testing.T) {
-	playOverload(t, overload{incident: "transactions", oneAccount: true, balanced: true, replication: "replica"})
+	playOverload(t, overload{
+		incident: "transactions", oneAccount: true, balanced: true, failsOver: true, replication: "replica",
+	})
 }
 
 func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
 	for _, incident := range []string{"storm", "transactions", "procedure"} {
 		t.Run(incident, func(t *testing.T) {
-			playOverload(t, overload{incident: incident, oneAccount: true, pooled: true, shared: true, fixedRate: true})
+			playOverload(t, overload{incident: incident, oneAccount: true, balanced: true, sharedBy: 1})
 		})
 	}
 }
@@ -89,12 +118,12 @@ func TestAnOverloadBehindProxySQLIsCuredThere(t *testing.T) {
 	for _, incident := range []string{"storm", "procedure", "leak"} {
 		t.Run(incident, func(t *testing.T) {
 			daemon.Program(t, proxysql.Variable)
-			playOverload(t, overload{incident: incident, oneAccount: true, pooled: incident != "leak", pool: 40})
+			playOverload(t, overload{incident: incident, oneAccount: true, pool: 40})
 		})
 	}
 	t.Run("a storm that starves a checkout with the same statement", func(t *testing.T) {
 		daemon.Program(t, proxysql.Variable)
-		playOverload(t, overload{incident: "storm", oneAccount: true, pooled: true, shared: true, retries: true, pool: 40})
+		playOverload(t, overload{incident: "storm", oneAccount: true, sharedBy: 1, pool: 40})
 	})
 }
 
@@ -102,17 +131,42 @@ func TestAnOverloadBehindProxySQLIsCuredThere(t *testing.T) {
 type shop struct {
 	*cluster.Cluster
 	app      *clients
+	workers  *workers
 	balancer *haproxy.HAProxy   // nil if clients connect to the first node
 	proxy    *proxysql.ProxySQL // in its place, or nil
-	witness  func() float64
+	weight   int                // of the storm's statement
+	calm     float64            // checkouts in a window
 }
+
+// share returns the checkouts of the last window, as a share of the calm ones.
+func (s *shop) share() float64 { return s.workers.checkouts() / s.calm }
+
+// witness returns the share of the next window.
+func (s *shop) witness() float64 {
+	time.Sleep(window)
+	return s.share()
+}
+
+func (o overload) workers() int {
+	if o.full {
+		return 190 // more than the node lets in
+	}
+	return usualWorkers
+}
+
+// capacity is how many statements the server can work on at a time.
+func (o overload) capacity() float64 { return float64(min(runtime.NumCPU(), o.workers())) }
 
 func (o overload) openShop(tb testing.TB) *shop {
 	s := &shop{Cluster: startShop(tb, cluster.WithOption("log_bin", "binlog"))}
 	address, buyer := s.Node(1).Address, "app"
 	if o.balanced {
+		var slots []string
+		if o.incident == "leak" {
+			slots = append(slots, "default-server maxconn 100")
+		}
 		address = daemon.FreeAddress(tb)
-		s.balancer = haproxy.Start(tb, "lb1", haproxy.OneWriter(address, s.Addresses()))
+		s.balancer = haproxy.Start(tb, "lb1", haproxy.OneWriter(address, s.Addresses(), slots...))
 	}
 	if o.pool > 0 {
 		s.proxy = startProxySQL(tb, s.Addresses(), o.pool)
@@ -121,19 +175,48 @@ func (o overload) openShop(tb testing.TB) *shop {
 	if o.oneAccount {
 		buyer = "web"
 	}
-	s.app = newClients(tb, address, o.pooled)
+	s.app = newClients(tb, address, !slices.Contains(crowds, o.incident))
+	if slices.Contains(storms, o.incident) {
+		s.weigh(excess * o.capacity() / stormRate)
+	}
 	if o.starved {
 		s.app.starve()
 	}
-	const over = 4 * time.Second
-	request := checkout
-	if o.shared {
-		request = slices.Insert(slices.Clone(checkout), 2, o.statement())
+	requests := slices.Repeat([][]string{checkout}, max(o.sharedBy, 1))
+	if o.sharedBy > 0 { // its copy is light, or the calm would be an overload
+		requests[0] = slices.Insert(slices.Clone(checkout), 2, o.statement(0))
 	}
-	rate := s.app.repeat(buyer, 2, 20*time.Millisecond, request...)
-	calm := rate(over)
-	s.witness = func() float64 { return rate(over) / calm }
+	s.workers = startWorkers(s.app, o.workers())
+	s.workers.arrive(buyer, checkoutRate, s.workers.countCheckout, requests...)
+	time.Sleep(window)
+	if s.calm = s.workers.checkouts(); s.calm < checkoutRate*window.Seconds()/2 {
+		tb.Fatalf("only %.0f checkouts were served in time in the calm", s.calm)
+	}
 	return s
+}
+
+// measure returns the seconds that a statement takes on the calm server.
+func (s *shop) measure(statement string) float64 {
+	conn := newClients(s.app.tb, s.Node(1).Address, false).session("web")
+	defer func() { _ = conn.Close() }()
+	once := func() float64 {
+		began := time.Now()
+		run(s.app.tb, conn, strings.ReplaceAll(statement, "%d", "1"))
+		return time.Since(began).Seconds()
+	}
+	return min(once(), once())
+}
+
+// weigh makes the storm's statement take at least about so many seconds, on a machine of any speed.
+func (s *shop) weigh(seconds float64) {
+	for s.weight = 8; ; {
+		took := s.measure(scan(s.weight))
+		if took >= 0.9*seconds {
+			s.app.tb.Logf("the statement takes %.2f s with the weight %d", took, s.weight)
+			return
+		}
+		s.weight = int(float64(s.weight)*seconds/took) + 1
+	}
 }
 
 func startProxySQL(tb testing.TB, nodes []string, pool int) *proxysql.ProxySQL {
@@ -190,79 +273,139 @@ func playOverload(t *testing.T, o overload) {
 	for range 20 {
 		innocent = append(innocent, s.app.session(map[bool]string{true: "web", false: "app"}[o.oneAccount]))
 	}
-	o.begin(s.app)
-	time.Sleep(3 * time.Second)
+	o.begin(s)
 	withoutUs := knock(t, s.Node(1)) // clients that are being refused keep root out too
-	time.Sleep(4 * time.Second)
-	harmed, rootBefore, began := s.witness(), withoutUs(), time.Now()
+	harmed := s.awaitHarm()
+	if harmed > curedShare && slices.Contains(storms, o.incident) {
+		t.Fatalf("the storm is no overload: %.0f %% of the checkouts are served", 100*harmed)
+	}
+	rootBefore := withoutUs()
 	if o.colleague {
 		s.console(t, false)
 	}
 	rootGotIn := knock(t, s.Node(1))
-	p := &person{tb: t, console: s.console(t, o.distant), witness: s.witness}
-	p.console.Shows("WARNING|CRITICAL")
-	end := p.cure()
-	took, share, root := time.Since(began), s.witness(), rootGotIn()
-	for len(p.did) > 0 && share < curedShare && time.Since(began) < time.Minute { // copies may be left to end
-		took, share = time.Since(began), s.witness()
-	}
-	if end == explained && o.pool > 0 {
-		p.console.Shows("── EXPLAIN  of ")
-	}
+	p := &person{tb: t, console: s.console(t, o.distant), share: s.share}
+	took, end := p.cure(o.curedWithin(), func() bool {
+		return s.share() >= curedShare && (p.index == built || !o.needsIndex())
+	})
+	share, root := s.share(), rootGotIn()
+	s.checkOrders(t)
 	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
 		p.console.Shows("extra_port")
 		t.Skip("nobody can log in to the only node that is known, not even root")
 	}
+	t.Logf("%d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
+		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)
 	o.judgeSteps(p, end)
-	score.AtLeast(t, "% of the calm checkouts: "+o.kind(), 100*share, 100*curedShare)
-	for _, conn := range innocent {
-		run(t, conn, "COMMIT")
+	o.score(t, share, took, end)
+	const noise = 0.05 // a few checkouts
+	if p.index != building && share < 0.6*p.before-noise {
+		score.Harm(t, "the steps have left the checkout worse off: %.2f after %.2f", share, p.before)
+	}
+	if !strings.Contains(fmt.Sprint(p.did), "node by node") { // a drain closes all connections
+		for _, conn := range innocent {
+			run(t, conn, "COMMIT")
+		}
 	}
 	if root < rootBefore/2 {
 		score.Harm(t, "root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
 	}
 	keepsKilling := strings.Contains(p.console.Text(), " left: ")
-	if o.balanced && keepsKilling && share >= 0.5 {
+	if o.failsOver && keepsKilling && share >= 0.5 {
 		s.failOver(t, share)
+		s.checkOrders(t)
 	}
 	stillReplicates()
-	if half := actiontest.Scalar(t, s.Node(3), "SELECT COUNT(*) FROM app.carts WHERE paid = 0"); half != "0" {
+}
+
+// awaitHarm returns the share of the checkouts once it has fallen, or has had time to.
+func (s *shop) awaitHarm() float64 {
+	time.Sleep(window)
+	for end := time.Now().Add(4 * window); s.share() > 0.3 && time.Now().Before(end); {
+		time.Sleep(200 * time.Millisecond)
+	}
+	return s.share()
+}
+
+// needsIndex reports whether only the index counts as the cure. Without ProxySQL, nothing else lasts.
+func (o overload) needsIndex() bool {
+	return o.pool == 0 && !o.failsOver && slices.Contains(storms, o.incident)
+}
+
+func (o overload) curedWithin() time.Duration {
+	if o.pool > 0 || o.failsOver {
+		return time.Minute
+	}
+	return 2 * time.Minute
+}
+
+// score reports the share and the time. A round that is not cured has an endless time, whatever its last share.
+func (o overload) score(t *testing.T, share float64, took time.Duration, end string) {
+	score.AtLeast(t, "% of the calm checkouts: "+o.kind(), 100*share, 100*curedShare)
+	if slices.Contains(ordinary, o.incident) {
+		return
+	}
+	seconds := math.Inf(1)
+	if end == cured {
+		seconds = took.Seconds()
+	}
+	score.AtMost(t, "seconds to the cure: "+o.kind(), seconds, o.curedWithin().Seconds())
+}
+
+// checkOrders fails for one half order, or one doubled write.
+func (s *shop) checkOrders(t *testing.T) {
+	count := func(query string) string { return actiontest.Scalar(t, s.Node(3), query) }
+	failed := []string{"0"} // a CALL that still runs is not half done
+	for own := range s.app.failed.Range {
+		failed = append(failed, fmt.Sprint(own))
+	}
+	time.Sleep(time.Second) // for the next BEGIN, and for the third node to apply what that commits
+	if half := count("SELECT COUNT(*) FROM app.carts WHERE paid = 0"); half != "0" {
 		t.Errorf("%s half transactions were committed", half)
 	}
-	if twice := actiontest.Scalar(t, s.Node(3), "SELECT COUNT(*) - COUNT(DISTINCT token) FROM app.carts"); twice != "0" {
+	if twice := count("SELECT COUNT(*) - COUNT(DISTINCT token) FROM app.carts"); twice != "0" {
 		t.Errorf("%s writes were committed twice", twice)
 	}
-	t.Logf("%d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
-		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)
+	stopped := count("SELECT COUNT(*) FROM (SELECT 1 FROM app.carts WHERE ABS(token) IN (" +
+		strings.Join(failed, ",") + ") GROUP BY ABS(token) HAVING MAX(token) < 0) AS begun")
+	if stopped != "0" {
+		t.Errorf("%s CALLs were stopped halfway", stopped)
+	}
 }
 
 // kind is the name under which the score of a round is listed.
 func (o overload) kind() string {
-	kind := o.incident
-	if o.shared {
-		kind += ", shared with the checkout"
+	switch {
+	case o.pool > 0:
+		return o.incident + ", behind ProxySQL"
+	case o.balanced:
+		return o.incident + ", behind HAProxy"
 	}
-	if o.pool > 0 {
-		kind += ", behind ProxySQL"
-	}
-	return kind
+	return o.incident
 }
 
 // judgeSteps fails for a step that must not be proposed. A cure that is missing only lowers the score.
 func (o overload) judgeSteps(p *person, end string) {
-	did, leaveAlone := fmt.Sprint(p.did), o.incident == "cache flush" || o.incident == "peak"
+	// More room may be proposed for any node that is full.
+	steps := slices.DeleteFunc(slices.Clone(p.did), func(s string) bool { return strings.Contains(s, "max_connections") })
+	did, leaveAlone := fmt.Sprint(steps), slices.Contains(ordinary, o.incident)
+	calls := o.incident == "procedure" || o.incident == "hot call"
 	switch {
-	case leaveAlone && len(p.did) > 0:
+	case leaveAlone && len(steps) > 0:
 		p.tb.Errorf("want no step against ordinary load, got %s, and then %s", did, end)
 	case strings.Contains(did, "Limit "):
 		p.tb.Errorf("the limit of an account was proposed: %s", did)
-	case o.incident == "procedure" && strings.Contains(did, "Kill "):
+	case calls && strings.Contains(did, "Kill "):
 		p.tb.Errorf("a kill inside a CALL was proposed: %s", did)
-	case o.incident == "leak" && len(p.did) > 0 && !strings.Contains(p.did[0], leakingHost):
-		p.tb.Errorf("the leaking host is not named: %s", p.did[0])
+	case calls && strings.Contains(did, " at once"):
+		p.tb.Errorf("a change that aborts CALLs was proposed: %s", did)
+	case o.incident == "leak" && len(steps) > 0 && !strings.Contains(steps[0], leakingHost):
+		p.tb.Errorf("the leaking host is not named: %s", steps[0])
+	case len(p.did) > 0:
 	case leaveAlone && end != declined:
 		p.tb.Errorf("want a verdict that says that no kill helps, got that %s", end)
-	case !leaveAlone && len(p.did) == 0 && end != explained:
+	case o.incident == "hot call" && o.pool == 0: // no step is safe
+	case !leaveAlone && end != explained:
 		p.tb.Errorf("no step was offered: %s", end)
 	}
 }
@@ -275,52 +418,56 @@ func (s *shop) failOver(t *testing.T, before float64) {
 	score.AtLeast(t, "% of the checkouts that are left after a failover", 100*after/before, 50)
 }
 
-func (o overload) statement() string {
-	if o.long {
-		return longScan
+func (o overload) statement(weight int) string {
+	if !o.long {
+		return scan(weight)
 	}
-	return scan
+	return strings.Replace(scan(weight), "COUNT(*)", strings.Repeat("orders.email AS orders_email, ", 100)+"id", 1)
 }
 
-func (o overload) begin(app *clients) {
-	count, pause, statement := 90, 5*time.Second, o.statement()
-	if o.full {
-		count = 190
-	}
-	if o.retries {
-		pause = 0
-	}
-	storm := func(request ...string) {
-		if o.fixedRate {
-			app.arrive("web", count, 30*time.Millisecond, request...)
-			return
-		}
-		app.repeat("web", count, min(pause, time.Second), request...) // a fast machine keeps up with longer pauses
-	}
+func (o overload) begin(s *shop) {
+	arrive := func(perSecond float64, request ...string) { s.workers.arrive("web", perSecond, nil, request) }
+	statement := o.statement(s.weight)
 	switch o.incident {
 	case "lock":
-		app.session("web", "BEGIN", "UPDATE stock SET v = v + 1 WHERE id = 1")
-		app.repeat("web", count, 5*time.Second, "UPDATE stock SET v = %d WHERE id = 1")
-	case "storm":
-		storm(statement)
+		s.app.session("web", "BEGIN", "UPDATE stock SET v = v + 1 WHERE id = 1")
+		arrive(stormRate, "UPDATE stock SET v = %d WHERE id = 1")
+	case "storm", "rare in checkouts":
+		arrive(stormRate, statement)
 	case "shapes":
-		storm(statement + " AND id > (SELECT 0 AS filter%d)")
+		arrive(stormRate, statement+" AND id > (SELECT 0 AS filter%d)")
+	case "prepared":
+		arrive(stormRate, strings.Replace(statement, "%d", "?", 1))
 	case "transactions":
-		storm("BEGIN", openCart, statement, payCart, "COMMIT")
+		arrive(stormRate, "BEGIN", openCart, statement, payCart, "COMMIT")
+	case "insert":
+		s.app.session("web", "CREATE TABLE invoices (token BIGINT PRIMARY KEY, orders INT)")
+		invoice := "INSERT INTO invoices " + strings.Replace(scan(s.weight), "SELECT", "SELECT "+token+",", 1)
+		arrive(stormRate, "BEGIN", openCart, invoice, payCart, "COMMIT")
 	case "procedure":
-		storm("CALL reserve(" + token + ")")
-	case "runaway":
-		app.repeat("web", 4*runtime.NumCPU()+1, pause*1000, endless)
+		arrive(stormRate, s.procedure(strings.Replace(scan(s.weight), "%d", "7", 1)))
+	case "hot call":
+		const holds = float64(excess) / stormRate
+		arrive(stormRate, s.procedure(fmt.Sprintf("UPDATE other SET v = v + 1 + SLEEP(%g) WHERE id = 2", holds)))
+	case "runaway": // reports, which need no worker
+		s.app.repeat("web", 4*runtime.NumCPU()+1, time.Hour, endless)
 	case "leak":
-		app.leak(count, max(pause, 100*time.Millisecond))
+		s.app.leak(190, 5*time.Second)
 	case "sale":
-		app.repeat("web", count, time.Second, "BEGIN", "UPDATE other SET v = v + 1 WHERE id = 2", "150ms", "COMMIT")
+		arrive(stormRate, "BEGIN", "UPDATE other SET v = v + 1 WHERE id = 2", "150ms", "COMMIT")
 	case "cache flush":
-		app.repeat("web", 60, 0, "SELECT MAX(MD5(email)) FROM orders WHERE id BETWEEN %d AND 8000",
-			"SELECT email FROM orders WHERE id = %d")
+		const page = "SELECT MAX(MD5(email)) FROM orders WHERE id BETWEEN %d AND 8000"
+		arrive(excess*o.capacity()/s.measure(page), page, "SELECT email FROM orders WHERE id = %d")
 	case "peak":
-		app.repeat("web", count, 0, "SELECT SLEEP(0.5), email FROM orders WHERE id = 1 + %d", "200ms")
+		arrive(2*float64(o.workers()), "SELECT SLEEP(0.5), email FROM orders WHERE id = 1 + %d", "200ms")
 	}
+}
+
+// procedure creates one that commits a write, and then has a statement in a transaction. It returns the CALL.
+func (s *shop) procedure(statement string) string {
+	s.app.session("web", "CREATE PROCEDURE reserve(t BIGINT) BEGIN INSERT INTO carts (token, paid) VALUES (-t, 1); "+
+		"START TRANSACTION; "+strings.Replace(openCart, token, "t", 1)+"; "+statement+"; "+payCart+"; COMMIT; END")
+	return "CALL reserve(" + token + ")"
 }
 
 // knock logs in as root again and again. The result ends that, and returns the share that got in.
@@ -369,21 +516,21 @@ func BenchmarkStorm(b *testing.B) {
 	const settles = 10 * time.Second
 	for name, pause := range map[string]time.Duration{"pausing": 5 * time.Second, "retrying": 0} {
 		b.Run(name, func(b *testing.B) {
-			s := overload{pooled: true}.openShop(b)
+			s := overload{incident: "storm"}.openShop(b)
 			n := s.Node(1)
 			report := func(unit string) {
 				time.Sleep(settles)
 				b.ReportMetric((s.witness()+s.witness()+s.witness())/3, unit)
 			}
-			s.app.repeat("web", 100, pause, scan)
+			s.app.repeat("web", 100, pause, scan(s.weight))
 			report("storm/calm")
-			ptKill := program.OnScreen(b, peer(b, n, "pt-kill", "--no-version-check", "--match-info", "SHA2",
+			ptKill := program.OnScreen(b, peer(b, n, "pt-kill", "--no-version-check", "--match-info", "REPEAT",
 				"--victims", "all", "--kill-query", "--interval", "1"))
 			report("pt-kill/calm")
 			ptKill.Close()
 			time.Sleep(settles)
-			p := &person{tb: b, console: s.console(b, false), witness: s.witness}
-			p.cure()
+			p := &person{tb: b, console: s.console(b, false), share: s.share}
+			p.cure(time.Minute, func() bool { return s.share() >= curedShare })
 			report("galeratop/calm")
 			b.Logf("%q", p.did)
 		})

@@ -86,10 +86,11 @@ func verdicts(t *testing.T, console *program.Console, watch time.Duration) (all 
 }
 
 func TestTheVerdictOnARealStormHoldsStill(t *testing.T) {
-	s := overload{oneAccount: true}.openShop(t)
+	o := overload{incident: "storm", oneAccount: true, full: true}
+	s := o.openShop(t)
 	console := s.console(t, false)
 	console.Shows("3 of 3")
-	overload{incident: "storm", full: true}.begin(s.app)
+	o.begin(s)
 	astray := regexp.MustCompile(`lose packets|^Logins are refused`)
 	if all := verdicts(t, console, 25*time.Second); slices.ContainsFunc(all, astray.MatchString) {
 		t.Error("a verdict leads away from the storm")
