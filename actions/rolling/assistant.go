@@ -217,6 +217,7 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	o.Nodes = RestartOrder(s)
 	if o.Index != nil && !o.Index.Chosen {
 		o.Index = o.Index.By(a.view.hurtsLessAtOnce(s, &o))
+		o.Index.Preset = true
 	}
 	var err error
 	a.proc, err = draftAfter(a.view.History, o, a.now())

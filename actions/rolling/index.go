@@ -57,7 +57,9 @@ func (t *progress) allAtOnce() Move {
 	if known := t.copies.Known(); known.Verdict != actions.Met || t.atOnce == nil {
 		return t.wait("table-unread", "the table cannot be read "+known.Evidence)
 	}
-	m := t.act(t.atOnce.Plan(t.Snapshot, t.Session))
+	forecast := *t.atOnce
+	forecast.Preset = t.order.Index.Preset
+	m := t.act(forecast.Plan(t.Snapshot, t.Session))
 	m.Node = ""
 	return m
 }

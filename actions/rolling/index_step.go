@@ -59,11 +59,14 @@ func (a *Assistant) reorder(answer string) bool {
 
 // offerWaysOut adds to the question after a failed step what else can be done with the index.
 func offerWaysOut(q *steps.Question, o *alter.Order) {
-	q.Text, q.Answers = "try again, stop here, or take the change back", append(q.Answers, wordUndo)
-	if !o.AtOnce {
-		q.Text = "try again, stop here, take the change back, or finish it on all nodes at once"
-		q.Answers = append(q.Answers, wordAtOnce)
+	q.Answers = append(q.Answers, wordUndo)
+	if o.AtOnce {
+		q.Text = "try again, stop here, take the change back, or make it node by node"
+		q.Answers = append(q.Answers, wordNodeByNode)
+		return
 	}
+	q.Text = "try again, stop here, take the change back, or finish it on all nodes at once"
+	q.Answers = append(q.Answers, wordAtOnce)
 }
 
 // forecast returns the price of a plain ALTER, or nil if it is of no interest or the table is not known.
@@ -95,12 +98,19 @@ func fixedWriters(s *model.Snapshot, o *Order, all alter.Copies) (names []string
 	return names
 }
 
-// hurtsLessAtOnce reports whether a plain ALTER is the better way: writers that stay on a node wait as long for that
-// node's build, and can make it fail. A longer stall is worth moving them by hand.
+// hurtsLessAtOnce reports whether a plain ALTER is the better way. On a small table it is over before one node would be
+// drained. Writers that stay on a node wait as long for that node's build, and can make it fail; a longer stall is
+// worth moving them by hand.
 func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	const longest = 90 * time.Second // the upper end of the forecast, which is three times the likely one
-	return v.atOnce != nil && v.atOnce.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil &&
-		v.atOnce.Plan(s, v.Session).Refusal() == ""
+	f := v.atOnce
+	if f == nil || f.Called || f.Plan(s, v.Session).Refusal() != "" {
+		return false
+	}
+	if f.Copies.Small() {
+		return true
+	}
+	return f.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil
 }
 
 // askForIndex fills in the first question, with the price of both ways.
@@ -126,6 +136,9 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	}
 	if f != nil {
 		out.Lost = []string{"Node by node, " + priceByNode(writers, f)}
+		if f.Called {
+			out.Lost = append(out.Lost, alter.AbortsCalls)
+		}
 		out.Means = prose.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
 		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordAtOnce)
 	}

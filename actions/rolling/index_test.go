@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
@@ -124,6 +125,39 @@ func TestWritersThatNothingCanMoveAreNamedBeforeTheStart(t *testing.T) {
 		}
 		if got := fixedWriters(s.Snapshot, &s.order, s.copies); !slices.Equal(got, want) {
 			t.Errorf("at the balancer %q: %q", state, got)
+		}
+	}
+}
+
+func TestTheWayOfAnIndexFollowsFromItsTableAndItsClients(t *testing.T) {
+	const small, large = 400_000, 2_000_000
+	for name, c := range map[string]struct {
+		rows                     int64
+		stall                    time.Duration
+		direct, called, isAtOnce bool
+	}{
+		"a small table":                    {rows: small, stall: 5 * time.Second, isAtOnce: true},
+		"a small table during an overload": {rows: small, stall: 2 * time.Minute, isAtOnce: true},
+		"a small table with CALLs":         {rows: small, stall: 5 * time.Second, called: true},
+		"a large table":                    {rows: large, stall: 20 * time.Second},
+		"writers that stay":                {rows: large, stall: 20 * time.Second, direct: true, isAtOnce: true},
+		"writers that stay, with CALLs":    {rows: large, stall: 20 * time.Second, direct: true, called: true},
+		"writers that stay, a long build":  {rows: large, stall: 2 * time.Minute, direct: true},
+	} {
+		s := indexFixture(t)
+		s.Snapshot.Nodes[0].LastWrite = noon.Add(-5 * time.Second)
+		if !c.direct {
+			s.balance(model.BackendActive, model.BackendActive, model.BackendActive)
+		}
+		for _, one := range s.copies {
+			one.Table.Rows, one.Table.DataBytes = c.rows, 200*c.rows
+		}
+		galera.Complete(s.Snapshot)
+		s.atOnce = &alter.AtOnce{Change: byA, Copies: s.copies, Called: c.called}
+		s.atOnce.Stall.High = c.stall
+		if got := s.hurtsLessAtOnce(s.Snapshot, &s.order); got != c.isAtOnce {
+			refusal := s.atOnce.Plan(s.Snapshot, s.Session).Refusal()
+			t.Errorf("%s: at once is %v, want %v; its refusal is %q", name, got, c.isAtOnce, refusal)
 		}
 	}
 }

@@ -123,6 +123,12 @@ func HasStaticBodies(known *clue.Procedures, schema string) bool {
 	return read && !dynamic.MatchString(body)
 }
 
+// MayName reports whether the text of routines has a table's name, or builds statements that could have it.
+func MayName(bodies, table string) bool {
+	name := regexp.MustCompile(`(?i)(^|[^\w$])` + regexp.QuoteMeta(strings.ToValidUTF8(table, "")) + `($|[^\w$])`)
+	return name.MatchString(bodies) || dynamic.MatchString(bodies)
+}
+
 func (c *Calls) isNested(p *model.Process) bool {
 	start, cut := strings.CutSuffix(c.forms.Of(p.Query), sqltext.CutMark)
 	same := func(form string) bool { return form == start || (cut && strings.HasPrefix(form, start)) }

@@ -54,3 +54,16 @@ func TestAStatementOfARoutineCanBeExplainedOutsideIt(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestARoutineMayNameATableOnlyAsAWholeWordOrInABuiltStatement(t *testing.T) {
+	for body, want := range map[string]bool{
+		"SELECT 1 FROM shop.`Orders`; ":      true,
+		"UPDATE orders SET a = 1; ":          true,
+		"PREPARE s FROM @text; EXECUTE s; ":  true,
+		"SELECT orders_id FROM old_orders; ": false,
+	} {
+		if got := MayName(body, "orders"); got != want {
+			t.Errorf("%q: got %v, want %v", body, got, want)
+		}
+	}
+}

@@ -102,7 +102,7 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 	c := scene.PatientCluster(t)
 	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
 	f := scene.StartFront(t, c, nil)
-	out := &program.Typist{Answers: []string{"shop"}}
+	out := &program.Typist{Answers: []string{"node-by-node", "shop"}}
 	ended := make(chan error, 1)
 	go func() {
 		ended <- alterLab(t, c, actiontest.TempAudit(t), f.TOML(),
@@ -164,7 +164,9 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	}
 	leaveHalfWay := func() {
 		t.Helper()
-		hands := &program.Typist{Answers: []string{"shop", "q"}, InterruptAt: []string{"definition has the change"}}
+		hands := &program.Typist{
+			Answers: []string{"node-by-node", "shop", "q"}, InterruptAt: []string{"definition has the change"},
+		}
 		if err := alterLab(t, c, audit, "", add, hands); !errors.Is(err, walkthrough.ErrLeft) {
 			t.Fatal(err)
 		}
@@ -180,7 +182,7 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	}
 	t.Log("a change that the server denies gives its node back")
 	scene.Exec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'") // another table for the server, but maybe the same for us
-	if err := run(add, "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
+	if err := run(add, "node-by-node", "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
 		t.Fatal(err)
 	}
 	scene.AllSynced(t, c)

@@ -15,6 +15,12 @@ import (
 // IndexAtOnce is the ID of the action that changes an index on all nodes at the same time.
 const IndexAtOnce = "change-index-at-once"
 
+// CodeCalled stops a change at once that nobody has chosen, since stored procedures may run on its table.
+const CodeCalled = "procedures-run"
+
+// AbortsCalls is the harm that a change at once does to the stored procedures on its table.
+const AbortsCalls = "Stored procedures may run on this table, and a change at once aborts a CALL halfway."
+
 func init() {
 	actions.Register(&actions.Action{
 		ID: IndexAtOnce, Exclusive: true, Execute: executeAtOnce,
@@ -32,6 +38,8 @@ type AtOnce struct {
 	Change ddl.IndexChange
 	Stall  impact.Range // of all writes; one node takes as long by itself
 	Copies Copies
+	Called bool // stored procedures may run on the table
+	Preset bool // galeratop has chosen this way, and so must not abort a CALL
 	notes  []impact.Note
 }
 
@@ -39,6 +47,7 @@ type AtOnce struct {
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
 	j, err := Judge(ctx, r, f.statement(), impact.Options{Private: true})
+	f.Called = all.mayBeCalled(ctx, r, change.Table)
 	if err != nil {
 		f.notes = []impact.Note{{Verdict: impact.Unknown, Text: model.Printable(err.Error(), 300)}}
 		return f
@@ -78,6 +87,9 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.statement())
 	p.Subject = f
 	risk.Add(p, "All writes wait for "+f.Stall.String()+".")
+	if f.Called {
+		risk.Add(p, AbortsCalls)
+	}
 	for _, c := range f.Copies { // a change that fails on one node only gets that node expelled
 		turn := Turn{Change: f.Change, Node: c.Node.ID, Copies: f.Copies}
 		for _, check := range slices.DeleteFunc(turn.fits(), isMet) {
@@ -102,6 +114,9 @@ func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcom
 		return notRun(known.Code, known.Evidence)
 	}
 	f, s := Forecast(ctx, r.Runner, old.Change, all), reread(ctx, r)
+	if old.Preset && f.Called { // the CALLs have begun since the way was chosen
+		return notRun(CodeCalled, AbortsCalls)
+	}
 	if f.Stall.Low > old.Stall.High {
 		return notRun(CodeNotHarmless, "all writes would now wait for "+f.Stall.String())
 	}

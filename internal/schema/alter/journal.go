@@ -22,6 +22,7 @@ type Order struct {
 	ddl.IndexChange
 	Undoes bool    `json:"undoes,omitempty"`
 	AtOnce bool    `json:"at_once,omitempty"` // by a plain ALTER, and not node by node
+	Preset bool    `json:"preset,omitempty"`  // galeratop has chosen the way
 	Before *Timing `json:"before,omitempty"`
 
 	Chosen  bool    `json:"-"` // the user has chosen the way
@@ -39,7 +40,7 @@ func (o *Order) Undo() *Order {
 
 // By returns the order for another way.
 func (o Order) By(atOnce bool) *Order {
-	o.AtOnce, o.Chosen = atOnce, true
+	o.AtOnce, o.Chosen, o.Preset = atOnce, true, false
 	return &o
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/privilege"
+	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -76,6 +77,28 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 		c.Children, err = catalog.Children(ctx, s, name)
 	}
 	return err
+}
+
+// Small reports whether a server builds an index on the table in seconds. It goes by the size, since a timed read
+// during an overload measures the overload. The copies must be Known.
+func (all Copies) Small() bool {
+	const mostRows, mostBytes = 1_000_000, 256 << 20
+	isLarge := func(c Copy) bool { return c.Table.Rows > mostRows || c.Table.DataBytes > mostBytes }
+	return !slices.ContainsFunc(all, isLarge)
+}
+
+// mayBeCalled reports whether stored procedures may run on the table, on any node.
+func (all Copies) mayBeCalled(ctx context.Context, r *actions.Runner, name ddl.Name) bool {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	return slices.ContainsFunc(all, func(c Copy) bool {
+		s, err := ask.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
+		if err != nil {
+			return true
+		}
+		defer s.Close()
+		return procedures.MayUse(ctx, s, name.Table)
+	})
 }
 
 // On returns a node's copy, or nil if it was not read.

@@ -3,6 +3,7 @@ package procedures
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -30,7 +31,10 @@ func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *
 		return known, nil
 	}
 	for _, schema := range schemasOf(running) {
-		if err := readBodies(ctx, s, schema, known); ask.Broken(err) {
+		called, functions, err := readBodies(ctx, s, "db = "+quote.Literal(schema))
+		if err == nil {
+			known.Bodies[schema], known.Functions[schema] = called, functions
+		} else if !errors.Is(err, errUnread) && ask.Broken(err) {
 			return nil, err
 		}
 	}
@@ -52,6 +56,16 @@ func ReadWithRate(ctx context.Context, s *ask.Session, running []model.Process) 
 	later, err := countCalls(ctx, s)
 	known.PerSecond = float64(max(later-known.Calls, 0)) / time.Since(began).Seconds()
 	return known, err
+}
+
+// MayUse reports whether a CALL may come to a table on this server. It goes by the CALLs since the server started, and
+// not by those that run now: they may pause, or be held back by a proxy. What cannot be read may use the table.
+func MayUse(ctx context.Context, s *ask.Session, table string) bool {
+	if calls, err := countCalls(ctx, s); err == nil && calls == 0 {
+		return false
+	}
+	called, _, err := readBodies(ctx, s, "db NOT IN ('mysql', 'sys')")
+	return err != nil || culprit.MayName(called, table)
 }
 
 // AddProxied adds what the ProxySQLs among some balancers show. One that does not answer gives no sign.
@@ -87,28 +101,30 @@ func schemasOf(running []model.Process) (schemas []string) {
 	return schemas
 }
 
+var errUnread = errors.New("the routines cannot all be read")
+
 // readBodies asks mysql.proc, which denies an account where information_schema.ROUTINES would only seem empty.
 // MySQL 8 lacks that table, but has performance_schema on.
-func readBodies(ctx context.Context, s *ask.Session, schema string, known *clue.Procedures) error {
+func readBodies(ctx context.Context, s *ask.Session, where string) (procedures, others string, err error) {
 	const mostRoutines = 2000
 	if s.Server.Flavour != model.FlavourMariaDB && s.Server.Release >= 80000 {
-		return nil
+		return "", "", errUnread
 	}
 	var called strings.Builder
 	functions, count := map[string]string{}, 0
-	sql := "SELECT type, name, body FROM mysql.proc WHERE db = " + quote.Literal(schema)
-	err := s.Rows(ctx, sql, mostRoutines, func(r ask.Row) {
+	err = s.Rows(ctx, "SELECT type, name, body FROM mysql.proc WHERE "+where, mostRoutines, func(r ask.Row) {
 		body := strings.Join(strings.Fields(r.Raw(2)), " ") + "; "
 		if count++; r.Raw(0) == "FUNCTION" {
-			functions[r.Text(1, 256)] = body
+			functions[r.Text(1, 256)] += body
 		} else {
 			called.WriteString(body)
 		}
 	})
-	if err == nil && count < mostRoutines {
-		known.Bodies[schema], known.Functions[schema] = withUsedFunctions(called.String(), functions)
+	if err == nil && count >= mostRoutines {
+		err = errUnread
 	}
-	return err
+	procedures, others = withUsedFunctions(called.String(), functions)
+	return procedures, others, err
 }
 
 // withUsedFunctions adds to the bodies of procedures those of the functions that they name, and returns the rest apart.
