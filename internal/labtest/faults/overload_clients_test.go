@@ -138,7 +138,7 @@ func (c *clients) send(ctx context.Context, db *sql.DB, client int, request []st
 }
 
 // sendOnce gives up a request at its first error. As careless applications do, it sends no ROLLBACK, and a pool
-// hands the connection to the very next request. A statement with a ? is prepared, and gets the client's number.
+// hands the connection to the very next request.
 func sendOnce(ctx context.Context, db *sql.DB, values *strings.Replacer, request []string) (connected bool, err error) {
 	conn, err := db.Conn(ctx)
 	if err != nil {
@@ -146,18 +146,30 @@ func sendOnce(ctx context.Context, db *sql.DB, values *strings.Replacer, request
 	}
 	defer func() { _ = conn.Close() }()
 	for _, statement := range request {
-		var parameters []any
-		if strings.Contains(statement, "?") {
-			parameters = append(parameters, values.Replace("%d"))
-		}
 		if thinks, err := time.ParseDuration(statement); err == nil {
 			time.Sleep(thinks)
-		} else if _, err := conn.ExecContext(ctx, values.Replace(statement), parameters...); err != nil {
+		} else if err := execute(ctx, conn, values, statement); err != nil {
 			dropIfNotReady(conn, err)
 			return true, err
 		}
 	}
 	return true, nil
+}
+
+// execute prepares a statement that has a ?, with the client's number as its parameter.
+func execute(ctx context.Context, conn *sql.Conn, values *strings.Replacer, statement string) error {
+	if !strings.Contains(statement, "?") {
+		_, err := conn.ExecContext(ctx, values.Replace(statement))
+		return err
+	}
+	client, _ := strconv.Atoi(values.Replace("%d"))        // a text among numbers would keep the server from the index
+	rows, err := conn.QueryContext(ctx, statement, client) // the driver's Exec hangs on a prepared SELECT
+	if err != nil {
+		return err
+	}
+	defer func() { _ = rows.Close() }()
+	rows.Next()
+	return rows.Err()
 }
 
 // dropIfNotReady ends a connection whose node has left the Primary Component, as an overloaded one can. That also

@@ -34,6 +34,7 @@ const (
 	noIndex indexState = iota
 	building
 	built
+	ignored // by the server, so it is no cure
 )
 
 var (
@@ -92,6 +93,10 @@ func (p *person) act() (end string) {
 
 // buildIndex takes the preset way, and then ends the kills or the rule if that is proposed.
 func (p *person) buildIndex(screen string) {
+	if strings.Contains(screen, "IGNORES") {
+		p.index = ignored
+		return
+	}
 	if answer := firstAnswer.FindStringSubmatch(screen); answer != nil {
 		p.index = building
 		p.confirm(screen, questionTitle, answer[1]+"\r")

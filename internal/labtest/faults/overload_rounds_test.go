@@ -387,7 +387,8 @@ func (o overload) kind() string {
 // judgeSteps fails for a step that must not be proposed. A cure that is missing only lowers the score.
 func (o overload) judgeSteps(p *person, end string) {
 	// More room may be proposed for any node that is full.
-	steps := slices.DeleteFunc(slices.Clone(p.did), func(s string) bool { return strings.Contains(s, "max_connections") })
+	makesRoom := func(step string) bool { return strings.Contains(step, "max_connections") }
+	steps := slices.DeleteFunc(slices.Clone(p.did), makesRoom)
 	did, leaveAlone := fmt.Sprint(steps), slices.Contains(ordinary, o.incident)
 	calls := o.incident == "procedure" || o.incident == "hot call"
 	switch {
