@@ -222,13 +222,13 @@ func queuesForARow(passing int, holderIdle time.Duration) change {
 	}
 }
 
-func TestOnlyAQueueThatPassesItsRowOnHasItsWaitersKilled(t *testing.T) {
+func TestOnlyAQueueThatStandsHasAHolderToKill(t *testing.T) {
 	for name, c := range map[string]struct {
 		do     change
 		action string
 		thread uint64
 	}{
-		"a hot row":           {queuesForARow(6, 0), clue.StopStatement, 0},
+		"a hot row":           {queuesForARow(6, 0), clue.FindIndex, 0},
 		"the queue stands":    {queuesForARow(0, 0), "kill-connection", 900},
 		"its clients give up": {queuesForARow(6, time.Minute), "kill-connection", 900},
 	} {

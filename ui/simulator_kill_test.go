@@ -128,7 +128,7 @@ func TestAllThatMatchAFilterAreKilledByKeyboardOnTheSimulator(t *testing.T) {
 		clients := map[string]<-chan error{"on the first node": sleeper(t, sim, 0, 611), "on the second": sleeper(t, sim, 1, 612), "on the third": sleeper(t, sim, 2, 613)}
 		other := sleeper(t, sim, 2, 622)
 		s.lists("query:sleep.61", 3).shows("Ctrl-K Ctrl-X kill all 3").Press("\x0b")
-		s.shows("3 copies", "[once]").confirm().shows("Finished", "3 statements were killed")
+		s.shows("3 copies", "[kill once]").confirm().shows("Finished", "3 statements were killed")
 		for what, ended := range clients {
 			killed(t, what, ended)
 		}
@@ -179,7 +179,7 @@ func TestAStatementIsKilledUntilOneKeyEndsIt(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		first, second := sleeper(t, sim, 1, 611), sleeper(t, sim, 1, 622)
 		time.Sleep(3 * time.Second)
-		s.Press("5", "/", "sleep", "Enter").shows("x kill statement").Press("x").shows("2 copies", "[once]")
+		s.Press("5", "/", "sleep", "Enter").shows("x kill statement").Press("x").shows("2 copies", "[kill once]")
 		s.Press("Right").shows("[for 5 minutes]").confirm().shows("2 killed")
 		killed(t, "the first copy", first)
 		killed(t, "the second copy", second)

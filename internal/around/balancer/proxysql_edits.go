@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // A LOAD applies a whole table, with the edits that other people have not loaded yet. So for the moment of our LOAD,
@@ -36,10 +37,9 @@ var (
 )
 
 // The table with the edited rows is made last and dropped first, so it is the sign that both exist.
-const (
-	editedPrefix, runningPrefix = "galeratop_pending_", "galeratop_running_"
-	setAsideTables              = "sqlite_master WHERE name LIKE '" + editedPrefix + "%'"
-)
+const editedPrefix, runningPrefix = "galeratop_pending_", "galeratop_running_"
+
+var setAsideTables = "sqlite_master WHERE name LIKE " + quote.SQLite(editedPrefix+"%")
 
 func (t editedTable) setAside() []string {
 	const differences = "CREATE TABLE %s AS SELECT * FROM %s WHERE %[4]s EXCEPT SELECT * FROM %[3]s WHERE %[4]s"

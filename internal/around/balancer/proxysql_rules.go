@@ -186,8 +186,8 @@ func deleteRule(rule clue.QueryRule) string {
 
 // changeWait leaves a value alone that somebody else has set meanwhile.
 func changeWait(from, to time.Duration) string {
-	const sql = "UPDATE global_variables SET variable_value = '%d' WHERE variable_name = '%s' AND variable_value = '%d'"
-	return fmt.Sprintf(sql, to.Milliseconds(), waitVariable, from.Milliseconds())
+	const sql = "UPDATE global_variables SET variable_value = %d WHERE variable_name = %s AND variable_value = %d"
+	return fmt.Sprintf(sql, to.Milliseconds(), quote.SQLite(waitVariable), from.Milliseconds())
 }
 
 // usualWait returns the wait that the site has set.
