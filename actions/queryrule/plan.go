@@ -150,7 +150,8 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
 	j, is := p.Subject.(*job)
 	code := p.RefusalCode()
-	if !is || (code != actions.CodeReadOnly && code != codeNoRule) || j.offer.whyNot(s, j.form) != nil {
+	mayNot := code == actions.CodeReadOnly || code == codeNoRule
+	if !is || !mayNot || j.offer.whyNot(s, j.form) != nil {
 		return nil
 	}
 	var names lists.Groups[time.Duration, string] // the statements differ by the site's own wait

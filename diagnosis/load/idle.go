@@ -85,7 +85,8 @@ func offerToClose(f *model.Finding, n *model.Node, list idleList, unused map[str
 func blameIdleOnNode(v *rule.View, n *model.Node, f *model.Finding, pool rule.Pool) int {
 	list := idleList{user: pool.User, listed: rule.Connections(n), left: n.Sample.Processes.Left, at: n.Sample.At}
 	// A pool that works in bursts looks like a leak between two of them. But it does not outgrow a higher limit.
-	if isFull := rule.Full(n) || wasJustFull(v, n); isFull && raisedLimit(v, n) > 0 && !v.Past.Idle.WasRaised(n) {
+	isFull := rule.Full(n) || wasJustFull(v, n)
+	if isFull && raisedLimit(v, n) > 0 && !v.Past.Idle.WasRaised(n) {
 		list.least = 5 * time.Minute
 	}
 	if blameIdle(v, n, f, list) {

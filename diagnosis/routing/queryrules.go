@@ -75,8 +75,8 @@ func (f *front) servesNobody(r *clue.QueryRule) bool {
 	for _, n := range f.Nodes {
 		statements += n.Rates.Questions.V
 	}
-	commits := f.Past.Writes.PerSecond
-	if reads := r.Diverts && statements >= leastStatements; reads || !commits.Known || commits.V >= leastCommits {
+	commits, reads := f.Past.Writes.PerSecond, r.Diverts && statements >= leastStatements
+	if reads || !commits.Known || commits.V >= leastCommits {
 		return false
 	}
 	return f.lasts(rule.Spell{What: "nobody served"}, 3*time.Second, model.LevelCritical)

@@ -191,7 +191,8 @@ func (v *Survey) UsualBrake() float64 {
 func (j *Job) brake(s *model.Snapshot) {
 	const over, within = 6 * time.Second, time.Minute
 	isTime := time.Since(j.settled) >= settles+over && j.Age() <= within
-	if j.Lasts == 0 || j.braked || !isTime || j.before.Commits < 1 {
+	mayPause := j.Lasts > 0 && !j.braked
+	if !mayPause || !isTime || j.before.Commits < 1 {
 		return
 	}
 	lately := j.serviceSince(s, time.Now().Add(-over))

@@ -94,7 +94,8 @@ func (w *sweeper) isStillHit(ctx context.Context, victims []*thread, again *rech
 	now := &again.threads[at]
 	now.examined = t.examined
 	// The policy alone decides on a picked thread, and a restless one has no query ID to compare.
-	if unchanged := w.picked || t.restless || now.Continues(t.Process); !unchanged || !w.policy.covers(again.reading, now) {
+	unchanged := w.picked || t.restless || now.Continues(t.Process)
+	if !unchanged || !w.policy.covers(again.reading, now) {
 		return false, nil
 	}
 	_, why := w.policy.decide(again.reading, now)

@@ -82,7 +82,8 @@ func (k *Kills) Execute(ctx context.Context, r *actions.Run, step int) actions.O
 	})
 	report, all := k.report(r.Runner.Latest())
 	out := k.Outcome(r.Runner.Latest(), report)
-	if unfinished := all.ending > 0 || all.pending; unfinished && k.Lasts == 0 && out.Stage == actions.Done {
+	unfinished := all.ending > 0 || all.pending
+	if unfinished && k.Lasts == 0 && out.Stage == actions.Done {
 		out.Stage = actions.NotYet
 	}
 	return out

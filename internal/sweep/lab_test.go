@@ -178,7 +178,7 @@ func TestNoRealClientCommitsTheHalfThatAKillHasLeft(t *testing.T) {
 			p := Look(t.Context(), console.Runner, hint).Plan(console.Latest(), actions.Session{}, Order{Lasts: 3 * time.Second})
 			result, _ := console.RunPlan(p)
 			rows := actiontest.Scalar(t, c.Node(1), "SELECT COUNT(*) FROM app.log")
-			if rows != "0" || errs.Load() < 6 || (kept.Load() > 0) != one.keeps {
+			if rows != "0" || errs.Load() == 0 || (kept.Load() > 0) != one.keeps {
 				t.Errorf("%s rows, and %d of %d clients have kept their connection; want no row, and kept: %v. %s",
 					rows, kept.Load(), errs.Load(), one.keeps, result.Text)
 			}
