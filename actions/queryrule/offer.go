@@ -66,7 +66,7 @@ func Look(ctx context.Context, r *actions.Runner, v *sweep.Survey) *Offer {
 	if v.Idle || len(v.Clients) == 0 {
 		return nil
 	}
-	o := &Offer{Survey: v, Instances: make([]Instance, len(proxies)), looked: time.Now()}
+	o := &Offer{Survey: v, Instances: make([]Instance, len(proxies))}
 	eachProxy(ctx, proxies, func(ctx context.Context, i int) {
 		one := &o.Instances[i]
 		one.Name = proxies[i].Settings().Name
@@ -75,6 +75,7 @@ func Look(ctx context.Context, r *actions.Runner, v *sweep.Survey) *Offer {
 			one.RuleFacts, one.obstacle = proxies[i].CheckRules(ctx)
 		}
 	})
+	o.looked = time.Now()
 	var sessions []balancer.Session
 	for i := range o.Instances {
 		sessions = append(sessions, o.Instances[i].sessions...)
@@ -133,7 +134,7 @@ func (o *Offer) sentAs(sessions []balancer.Session) (form string, proxied bool) 
 	}
 	var forms sqltext.Forms
 	var most sent
-	counts, prepared := map[sent]int{}, map[sent]int{}
+	counts, prepared, waited := map[sent]int{}, map[sent]int{}, map[sent]int{}
 	for _, s := range sessions {
 		own := sent{s.User, o.formOf(s, forms.Of(s.Statement), ports[culprit.Port(s.SeenAs)])}
 		if own.form == "" || s.SeenAs == "" {
@@ -143,30 +144,23 @@ func (o *Offer) sentAs(sessions []balancer.Session) (form string, proxied bool) 
 		if s.Prepared {
 			prepared[own]++
 		}
+		if o.hasWaited(s) {
+			waited[own]++
+		}
 		if counts[own] > counts[most] {
 			most = own
 		}
 	}
 	o.user, o.prepared = most.user, 2*prepared[most] > counts[most]
-	o.outside = o.mostWaitWith(most.form, sessions)
+	o.outside = o.Writes && 4*waited[most] > counts[most] // of a SELECT, the server tells
 	return most.form, 4*counts[most] >= len(o.Clients) // the lists are of different moments
 }
 
-// mostWaitWith reports whether most clients that wait for a connection do so with a statement. Those have no
-// transaction. If its copies ran inside one, they would wait with their BEGIN.
-func (o *Offer) mostWaitWith(form string, sessions []balancer.Session) bool {
-	var forms sqltext.Forms
-	var waiting, with int
-	for _, s := range sessions {
-		if s.SeenAs != "" || s.User != o.user {
-			continue
-		}
-		waiting++
-		if own := forms.Of(s.Statement); own == form || o.formOf(s, own, false) == form {
-			with++
-		}
-	}
-	return form != "" && 2*with > waiting
+// hasWaited reports whether a statement came to ProxySQL well before any of the copies began on a server. It has then
+// waited for a connection, which a transaction would have had.
+func (o *Offer) hasWaited(s balancer.Session) bool {
+	const slack = 200 * time.Millisecond
+	return o.looked.Add(slack - s.Time).Before(o.Began)
 }
 
 // formOf returns the statement that a rule would have to match for a session, or "" if that sends no copy.

@@ -59,25 +59,23 @@ func TestAStatementFindsItsDigestInProxySQLsSpelling(t *testing.T) {
 }
 
 func TestProxySQLShowsWhatTheClientsOfTheCopiesSend(t *testing.T) {
-	sessions := func(count int, seenAs, statement string) []balancer.Session {
-		return slices.Repeat([]balancer.Session{{User: "web", SeenAs: seenAs, Statement: statement}}, count)
-	}
-	const call = "CALL pay(1)"
+	const call, onServer = "CALL pay(1)", 3 * time.Second
 	for name, c := range map[string]struct {
-		running, waiting []balancer.Session
-		want             string
-		outside          bool
+		count   int
+		session balancer.Session
+		want    string
+		outside bool
 	}{
-		"the statement itself":       {running: sessions(8, "lb:9", "SELECT v FROM t WHERE id = 2"), want: search},
-		"a CALL on their connection": {running: sessions(8, "lb:1", call), want: call},
-		"a CALL on others":           {running: sessions(8, "lb:9", call)},
-		"most come directly":         {running: sessions(1, "lb:9", search)},
-		"clients wait with it":       {sessions(8, "lb:1", search), sessions(20, "", search), search, true},
-		"clients wait with the CALL": {sessions(8, "lb:1", call), sessions(20, "", call), call, true},
-		"clients wait with BEGIN":    {sessions(8, "lb:1", search), sessions(20, "", "BEGIN"), search, false},
+		"the statement itself":       {8, balancer.Session{SeenAs: "lb:9", Statement: search}, search, false},
+		"a CALL on their connection": {8, balancer.Session{SeenAs: "lb:1", Statement: call, Time: onServer}, call, false},
+		"a CALL on others":           {8, balancer.Session{SeenAs: "lb:9", Statement: call}, "", false},
+		"most come directly":         {1, balancer.Session{SeenAs: "lb:9", Statement: search}, "", false},
+		"a CALL that has queued":     {8, balancer.Session{SeenAs: "lb:1", Statement: call, Time: 2 * onServer}, call, true},
 	} {
 		o := offerOf(search)
-		form, proxied := o.sentAs(append(c.running, c.waiting...))
+		o.looked, o.Writes = time.Now(), true
+		o.Began = o.looked.Add(-onServer)
+		form, proxied := o.sentAs(slices.Repeat([]balancer.Session{c.session}, c.count))
 		if proxied != (c.want != "") || (proxied && form != sqltext.Normalise(c.want)) || o.outside != c.outside {
 			t.Errorf("%s: got %q, proxied %v, outside %v; want %q and %v", name, form, proxied, o.outside, c.want, c.outside)
 		}

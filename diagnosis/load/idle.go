@@ -47,7 +47,7 @@ func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (at
 		case c.Idle >= limits[c.Host]:
 			unused[c.Host]++
 			allUnused++
-		case c.Idle < watched:
+		case c.Idle < rule.IdleWatch:
 			usedSince++
 		}
 	}

@@ -44,6 +44,8 @@ type Survey struct {
 	MostAutocommit bool
 	// Clients has the host and port of each copy, as the server shows them.
 	Clients []string
+	// Began is when the oldest copy did.
+	Began time.Time
 	// Connections counts those of the account, and Cores those of the smallest node; 0 if unknown.
 	Connections, Cores int
 
@@ -266,6 +268,9 @@ func (v *Survey) countOn(one *visit, busy bool) {
 		switch {
 		case v.covers(one.reading, t):
 			busy = true
+			if began := one.reading.asked.Add(-t.Time); v.Began.IsZero() || began.Before(v.Began) {
+				v.Began = began
+			}
 			v.countCopy(one.reading, t)
 		case t.Query == "" || v.Filter != nil:
 		case t.form == "":

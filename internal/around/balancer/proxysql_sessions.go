@@ -24,10 +24,11 @@ type Session struct {
 	SeenAs    string
 	Statement string // its start; empty unless one runs
 	Prepared  bool   // it executes a prepared statement
+	// Time is that since its last packet, with any wait for a connection.
+	Time time.Duration
 
 	hostgroup int64
 	idle      bool
-	time      time.Duration // since its last packet
 	// inTransaction is true if it is idle, and keeps its connection for no other reason than a transaction.
 	inTransaction bool
 	// holds is true if it is idle with something that its client may count on for as long as it likes.
@@ -70,7 +71,7 @@ func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Sess
 	err = p.each(ctx, fmt.Sprintf(sql, textLength), 10, func(r ask.Row) {
 		s := Session{
 			ID: uint64(r.Num(0).V), User: r.Word(1, maxName), Host: r.Word(2, maxName), hostgroup: r.Num(3).V,
-			idle: r.Raw(6) == "Sleep", Prepared: r.Raw(6) == "Execute", time: r.Duration(7, time.Millisecond),
+			idle: r.Raw(6) == "Sleep", Prepared: r.Raw(6) == "Execute", Time: r.Duration(7, time.Millisecond),
 		}
 		if r.Raw(4) != "" {
 			s.SeenAs = proxyAddress(r, 4)
@@ -97,7 +98,7 @@ func (p *proxySQL) EndUnused(ctx context.Context, ids []uint64, idleFor time.Dur
 		}
 		read := time.Now()
 		for _, s := range all {
-			unused := !s.inUse() && s.time >= idleFor
+			unused := !s.inUse() && s.Time >= idleFor
 			if !unused || !slices.Contains(ids, s.ID) || time.Since(read) > outdatedAfter {
 				continue
 			}
@@ -185,10 +186,10 @@ func queueOf(group int64, sessions []Session) clue.Queue {
 		}
 		switch {
 		case s.SeenAs == "":
-			q.Waiting, q.Wait = q.Waiting+1, max(q.Wait, s.time)
-		case s.idle && s.time >= time.Second && s.inTransaction:
+			q.Waiting, q.Wait = q.Waiting+1, max(q.Wait, s.Time)
+		case s.idle && s.Time >= time.Second && s.inTransaction:
 			q.InTransaction++
-		case !s.inUse() && s.time >= time.Second:
+		case !s.inUse() && s.Time >= time.Second:
 			idle[clue.Occupant{User: s.User, Host: s.Host}]++
 		case s.Statement != "":
 			running[clue.Occupant{User: s.User, Form: forms.Of(s.Statement)}]++
@@ -201,7 +202,7 @@ func queueOf(group int64, sessions []Session) clue.Queue {
 func (s *Session) connection() clue.Connection {
 	c := clue.Connection{ID: s.ID, User: s.User, Host: s.Host, InUse: s.inUse()}
 	if s.idle {
-		c.Idle = s.time
+		c.Idle = s.Time
 	}
 	return c
 }
