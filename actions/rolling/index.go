@@ -58,7 +58,7 @@ func (t *progress) allAtOnce() Move {
 		return t.wait("table-unread", "the table cannot be read "+known.Evidence)
 	}
 	forecast := *t.atOnce
-	forecast.Preset = t.order.Index.Preset
+	forecast.Preset, forecast.Copies = t.order.Index.Preset, t.copies
 	m := t.act(forecast.Plan(t.Snapshot, t.Session))
 	m.Node = ""
 	return m

@@ -63,6 +63,10 @@ func offerWaysOut(q *steps.Question, o *alter.Order) {
 	if o.AtOnce {
 		q.Text = "try again, stop here, take the change back, or make it node by node"
 		q.Answers = append(q.Answers, wordNodeByNode)
+		if o.Preset { // a person may accept the risk at which the preset has stopped
+			q.Text = "try again, stop here, take the change back, or choose a way yourself"
+			q.Answers = append(q.Answers, wordAtOnce)
+		}
 		return
 	}
 	q.Text = "try again, stop here, take the change back, or finish it on all nodes at once"
@@ -99,15 +103,15 @@ func fixedWriters(s *model.Snapshot, o *Order, all alter.Copies) (names []string
 }
 
 // hurtsLessAtOnce reports whether a plain ALTER is the better way. On a small table it is over before one node would be
-// drained. Writers that stay on a node wait as long for that node's build, and can make it fail; a longer stall is
-// worth moving them by hand.
+// drained, but only a hidden index spares the older transactions. Writers that stay on a node wait as long for that
+// node's build, and can make it fail; a longer stall is worth moving them by hand.
 func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	const longest = 90 * time.Second // the upper end of the forecast, which is three times the likely one
 	f := v.atOnce
 	if f == nil || f.Called || f.Plan(s, v.Session).Refusal() != "" {
 		return false
 	}
-	if f.Copies.Small() {
+	if f.Copies.Small() && (f.Hides() || f.Change.Drop) {
 		return true
 	}
 	return f.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil
@@ -117,7 +121,9 @@ func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	f, writers, title := a.view.atOnce, fixedWriters(s, o, a.view.copies), alter.Title(o.Index.IndexChange)
 	if o.Index.AtOnce && f != nil {
-		plan := f.Plan(s, a.Session)
+		forecast := *f
+		forecast.Preset = o.Index.Preset
+		plan := forecast.Plan(s, a.Session)
 		out.Title, out.Turns, out.Lost = plan.Title+": all writes wait for "+f.Stall.String(), nil, plan.Risks
 		harmless := slices.DeleteFunc(plan.Effects, func(text string) bool { return slices.Contains(plan.Risks, text) })
 		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)

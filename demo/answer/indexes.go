@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-const alterForm = "ALTER TABLE `(\\w+)`\\.`(\\w+)` (?:ADD INDEX `(\\w+)` \\(([\\w`, ]+)\\)|DROP INDEX `(\\w+)`)" +
-	"(?:, ALGORITHM=\\w+)?(?:, LOCK=NONE)?"
+const alterForm = "ALTER TABLE `(\\w+)`\\.`(\\w+)` (?:ADD INDEX `(\\w+)` \\(([\\w`, ]+)\\)( IGNORED| INVISIBLE)?" +
+	"|DROP INDEX `(\\w+)`|ALTER INDEX `(\\w+)` (?:NOT IGNORED|VISIBLE))(?:, ALGORITHM=\\w+)?(?:, LOCK=NONE)?"
 
 // The errors of ALTER TABLE.
 const (
@@ -18,11 +18,12 @@ const (
 	errNoIndex        = 1091
 )
 
-// alter adds or drops an index at once: under RSU on this node, otherwise on all.
+// alter adds, reveals or drops an index at once: under RSU on this node, otherwise on all.
 func (s *Session) alter(words []string) error {
 	r := s.relation(words[0], words[1])
 	edit := group.IndexEdit{
-		Table: words[0] + "." + words[1], Name: cmp.Or(words[2], words[4]), Columns: strings.NewReplacer("`", "", " ", "").Replace(words[3]),
+		Table: words[0] + "." + words[1], Name: cmp.Or(words[2], words[5], words[6]),
+		Columns: strings.NewReplacer("`", "", " ", "").Replace(words[3]), Hidden: words[4],
 	}
 	if r == nil {
 		return protocol.Errorf(protocol.ErrNoTable, "Table '%s' doesn't exist", edit.Table)
@@ -35,12 +36,26 @@ func (s *Session) alter(words []string) error {
 	case !exists && edit.Columns == "":
 		return protocol.Errorf(errNoIndex, "Can't DROP INDEX `%s`; check that it exists", edit.Name)
 	}
+	if words[6] != "" {
+		edit.Columns = r.columnsOf(edit.Name)
+	}
 	for _, n := range s.Node.Engine.Nodes {
 		if n == s.Node || s.variables["wsrep_osu_method"] != "RSU" {
 			n.EditIndex(edit)
 		}
 	}
 	return nil
+}
+
+// columnsOf returns the columns of an index, separated by commas.
+func (r *relation) columnsOf(index string) string {
+	var columns []string
+	for _, part := range r.keys {
+		if part.name == index {
+			columns = append(columns, part.column)
+		}
+	}
+	return strings.Join(columns, ",")
 }
 
 // relations returns the tables as this node has them.
@@ -68,7 +83,7 @@ func (r *relation) edited(edit group.IndexEdit) *relation {
 		return strings.Contains(line, "KEY "+edit.Name+" (") || strings.HasPrefix(line, "CONSTRAINT "+edit.Name+" ")
 	})
 	if edit.Columns != "" {
-		lines = append(lines, "KEY "+edit.Name+" ("+edit.Columns+")")
+		lines = append(lines, "KEY "+edit.Name+" ("+edit.Columns+")"+edit.Hidden)
 	}
 	out := *r
 	out.definition, out.fields, out.keys, out.foreignKeys = strings.Join(lines, "\n"), nil, nil, nil

@@ -137,7 +137,7 @@ type foreignKey struct {
 }
 
 var (
-	indexForm      = regexp.MustCompile(`^(PRIMARY |UNIQUE )?KEY ?(\w*) \((.+)\)$`)
+	indexForm      = regexp.MustCompile(`^(PRIMARY |UNIQUE )?KEY ?(\w*) \((.+)\)(?: IGNORED| INVISIBLE)?$`)
 	foreignKeyForm = regexp.MustCompile(`^CONSTRAINT (\w+) FOREIGN KEY \((\w+)\) REFERENCES (\w+) \((\w+)\) ON DELETE (\w+)$`)
 	fieldForm      = regexp.MustCompile(`^(\w+) (\w+(?:\(\d+\))?(?: unsigned)?)(?: CHARACTER SET (\w+))?.*$`)
 )

@@ -120,6 +120,7 @@ var transactionColumns = []column{
 	of("trx_requested_lock_id", func(t *group.Thread) value { return textOrNull(requestedLockID(t)) }),
 	constant("trx_operation_state", null),
 	constant("locks_tables", intValue(0)),
+	constant("lone_select", intValue(0)),
 	constant("trx_tables_in_use", intValue(1)),
 	constant("trx_tables_locked", intValue(1)),
 	of("trx_rows_locked", func(t *group.Thread) value { return intValue(t.Locked) }),

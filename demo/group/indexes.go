@@ -10,6 +10,7 @@ type IndexEdit struct {
 	Table   string // schema.table
 	Name    string // of an index or a foreign key
 	Columns string // separated by commas; "" drops it
+	Hidden  string // " IGNORED", " INVISIBLE" or ""
 }
 
 // EditIndex adds or drops an index on this node. Whoever mends a bad deployment takes over from the script.
@@ -24,7 +25,8 @@ func (n *Node) EditIndex(edit IndexEdit) {
 func (n *Node) hasAdded(table, column string) bool {
 	for i, edit := range n.IndexEdits {
 		dropped := slices.Contains(n.IndexEdits[i:], IndexEdit{Table: table, Name: edit.Name})
-		if edit.Table == table && strings.HasPrefix(edit.Columns+",", column+",") && !dropped {
+		usable := !dropped && edit.Hidden == ""
+		if edit.Table == table && strings.HasPrefix(edit.Columns+",", column+",") && usable {
 			return true
 		}
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
-// keepOrdering has clients write twice around a slow read. After an error they go on with the next BEGIN, which
-// commits whatever is still open. stop returns the number of errors.
+// keepOrdering has clients write twice around a slow read, for which they took their snapshot earlier. After an error
+// they go on with the next BEGIN, which commits whatever is still open. stop returns the number of errors.
 func keepOrdering(t *testing.T, nodes []*cluster.Node) (stop func() int64) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var all sync.WaitGroup
@@ -29,6 +29,7 @@ func keepOrdering(t *testing.T, nodes []*cluster.Node) (stop func() int64) {
 	order := func(conn *sql.Conn, token int64) {
 		for _, statement := range []string{
 			"BEGIN", fmt.Sprintf("INSERT INTO shop.carts VALUES (%d, 0)", token),
+			"SELECT COUNT(*) FROM shop.carts", fmt.Sprintf("DO SLEEP(%d)", token%5), // some outlast the build
 			"SELECT COUNT(*) FROM shop.orders WHERE MD5(id) <> '' AND a IN (0, 7)",
 			fmt.Sprint("UPDATE shop.carts SET paid = 1 WHERE token = ", token), "COMMIT",
 		} {
@@ -116,6 +117,48 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 		"GRANT SELECT ON shop.* TO ops@'%'")
 	scene.Checksums(t, c, "shop.orders")
 	wantNodeByNode()
+}
+
+func TestAnIndexStaysIgnoredWhileAnOlderTransactionIsOpen(t *testing.T) {
+	c := scene.PatientCluster(t)
+	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
+		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
+		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_1000",
+		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)")
+	scene.Checksums(t, c, "shop.orders")
+	audit := actiontest.TempAudit(t)
+	want := func(index, ignoredOn string, o inprocess.Alter, answers ...string) {
+		t.Helper()
+		_ = alterLab(t, c, audit, "", o, &program.Typist{Answers: append(answers, "q", "q")}) // leaving is an error too
+		has, ignored := nodesWith(t, c, "shop.orders", index), nodesWith(t, c, "shop.orders", "IGNORED")
+		if has != "db1 db2 db3" || ignored != ignoredOn {
+			t.Fatalf("want %s on all nodes, and ignored on %q; it is on %q, and ignored on %q",
+				index, ignoredOn, has, ignored)
+		}
+	}
+	old, err := c.Node(3).DB().Conn(t.Context())
+	actiontest.Must(t, err)
+	defer func() { _ = old.Close() }()
+	send := func(statement string) {
+		t.Helper()
+		_, err := old.ExecContext(t.Context(), statement)
+		actiontest.Must(t, err)
+	}
+
+	send("START TRANSACTION WITH CONSISTENT SNAPSHOT")
+	want("by_a", "db1 db2 db3", inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.orders (a)"}, "shop")
+	send("SELECT id FROM shop.orders WHERE a = 7")
+	send("COMMIT")
+	want("by_a", "", inprocess.Alter{}, "shop") // --resume
+
+	t.Log("without the journal, the same statement finishes it, by either way")
+	for column, answers := range map[string][]string{"b": {"shop"}, "c": {"node-by-node", "shop"}} {
+		statement := fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)
+		scene.Exec(t, c.Node(1), statement+" IGNORED")
+		scene.Checksums(t, c, "shop.orders")
+		audit = actiontest.TempAudit(t)
+		want("by_"+column, "", inprocess.Alter{Statement: statement}, answers...)
+	}
 }
 
 // answerWhenAsked types an answer at each prompt, and calls first between the first prompt and its answer.

@@ -39,14 +39,14 @@ type AtOnce struct {
 	Stall  impact.Range // of all writes; one node takes as long by itself
 	Copies Copies
 	Called bool // stored procedures may run on the table
-	Preset bool // galeratop has chosen this way, and so must not abort a CALL
+	Preset bool // galeratop has chosen this way, and so must neither abort a CALL nor fail an older transaction
 	notes  []impact.Note
 }
 
 // Forecast times a read of the table, and looks for what is in the way. The copies must be Known.
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
-	j, err := Judge(ctx, r, f.statement(), impact.Options{Private: true})
+	j, err := Judge(ctx, r, f.script()[0], impact.Options{Private: true})
 	f.Called = all.mayBeCalled(ctx, r, change.Table)
 	if err != nil {
 		f.notes = []impact.Note{{Verdict: impact.Unknown, Text: model.Printable(err.Error(), 300)}}
@@ -65,13 +65,23 @@ func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, al
 // Obstructed reports whether something was in the way, so that another forecast may differ.
 func (f *AtOnce) Obstructed() bool { return impact.Worst(f.notes) > impact.Harmless }
 
-func (f *AtOnce) halfDone() bool {
-	return slices.ContainsFunc(f.Copies, func(c Copy) bool { return f.Copies.Has(c.Node.ID, f.Change) })
+// builtOn reports whether a copy has the change, even if its index is still hidden.
+func (f *AtOnce) builtOn(c Copy) bool {
+	return c.Err == nil && (f.Change.MadeIn(c.Table.Table) || f.Change.HiddenIn(c.Table.Table))
 }
 
+func (f *AtOnce) isBuilt() bool {
+	return !slices.ContainsFunc(f.Copies, func(c Copy) bool { return !f.builtOn(c) })
+}
+
+func (f *AtOnce) halfDone() bool { return slices.ContainsFunc(f.Copies, f.builtOn) }
+
 // statement passes over the nodes that have the change: one that fails while the others succeed is expelled.
-func (f *AtOnce) statement() string {
-	sql := Turn{Change: f.Change}.statement()
+func (f *AtOnce) statement(hidden bool) string {
+	sql := f.Change.SQL() + online
+	if hidden {
+		sql = f.Change.HiddenSQL(serverOf(f.Copies[0].Node)) + online
+	}
 	if !f.halfDone() {
 		return sql
 	}
@@ -82,14 +92,28 @@ func (f *AtOnce) statement() string {
 	return table + " DROP INDEX IF EXISTS " + strings.TrimPrefix(sql, table+" DROP INDEX ")
 }
 
+func (f *AtOnce) reveal() string { return f.Change.RevealSQL(serverOf(f.Copies[0].Node)) + online }
+
+// script returns the statements that are still to be run.
+func (f *AtOnce) script() []string {
+	switch {
+	case !f.Hides():
+		return []string{f.statement(false)}
+	case f.isBuilt():
+		return []string{f.reveal()}
+	}
+	return []string{f.statement(true), f.reveal()}
+}
+
 // Plan returns the plan.
 func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
-	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.statement())
+	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.script()...)
 	p.Subject = f
 	risk.Add(p, "All writes wait for "+f.Stall.String()+".")
 	if f.Called {
 		risk.Add(p, AbortsCalls)
 	}
+	f.addSnapshotEffects(p)
 	for _, c := range f.Copies { // a change that fails on one node only gets that node expelled
 		turn := Turn{Change: f.Change, Node: c.Node.ID, Copies: f.Copies}
 		for _, check := range slices.DeleteFunc(turn.fits(), isMet) {
@@ -99,7 +123,7 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	p.Add(f.Copies.MayAlter())
 	obstacles := strings.Join(addNotes(p, f.notes), "; ")
 	p.Add(actions.Require(obstacles == "", "nothing is in its way", obstacles).RefusedAs(CodeNotHarmless))
-	if f.halfDone() && serverOf(f.Copies[0].Node).Flavour != model.FlavourMariaDB {
+	if f.halfDone() && !f.isBuilt() && serverOf(f.Copies[0].Node).Flavour != model.FlavourMariaDB {
 		p.Reject(actions.NewRefusal(CodeDiffers, "some nodes have the change already, and MySQL cannot pass over them"))
 	}
 	return p
@@ -123,5 +147,10 @@ func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcom
 	if p := f.Plan(s, r.Runner.Options.Session); p.Refusal() != "" {
 		return notRun(p.RefusalCode(), p.Refusal())
 	}
-	return runOnAll(ctx, r, s.Node(r.Plan.Steps[step].Node), f.statement())
+	n := s.Node(r.Plan.Steps[step].Node)
+	if !f.Hides() {
+		return runOnAll(ctx, r, n, f.script()...)
+	}
+	f.Preset = old.Preset
+	return f.buildAndReveal(ctx, r, step, n)
 }

@@ -37,6 +37,12 @@ func IndexOf(ctx context.Context, r *actions.Runner, sql, schema string, unfinis
 		if c := st.Apply(one.Table.Table, server).Index; c != nil {
 			return c
 		}
+		// A change at once that was interrupted elsewhere has left its index hidden.
+		visible := one.Table.Clone()
+		visible.Indexes = slices.DeleteFunc(visible.Indexes, func(x ddl.Index) bool { return x.Hidden })
+		if c := st.Apply(visible, server).Index; c != nil && c.HiddenIn(one.Table.Table) {
+			return c
+		}
 	}
 	return nil
 }

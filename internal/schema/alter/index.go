@@ -56,10 +56,11 @@ func Title(c ddl.IndexChange) string {
 
 // Takes estimates how long the node applies nothing. Its copy must have been read.
 func (t Turn) Takes() impact.Range {
-	if t.Change.Drop {
+	table := t.Copies.On(t.Node).Table
+	if t.Change.Drop || t.Change.HiddenIn(table.Table) {
 		return impact.Range{}
 	}
-	return impact.IndexTime(t.Copies.On(t.Node).Table, t.Change.Index)
+	return impact.IndexTime(table, t.Change.Index)
 }
 
 // Plan returns the plan for a node that is drained and desynced.

@@ -62,8 +62,18 @@ func Logs(n *model.Node) bool {
 	return model.ParseFlag(value) != model.Off
 }
 
-// statement makes the server refuse where it would have to copy the table.
-func (t Turn) statement() string { return t.Change.SQL() + ", ALGORITHM=INPLACE, LOCK=NONE" }
+// online makes the server refuse where it would have to copy the table.
+const online = ", ALGORITHM=INPLACE, LOCK=NONE"
+
+func (t Turn) statement() string { return t.sql() + online }
+
+// sql only reveals an index that a change at once has left hidden.
+func (t Turn) sql() string {
+	if c := t.Copies.On(t.Node); c != nil && t.Change.HiddenIn(c.Table.Table) {
+		return t.Change.RevealSQL(serverOf(c.Node))
+	}
+	return t.Change.SQL()
+}
 
 const (
 	wasNotRun = "The change was not run."
@@ -128,7 +138,7 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 // writer that has the table never lets go, and all others would queue behind our request.
 func (t Turn) amongWriters(ctx context.Context, l *actions.Link) actions.Outcome {
 	const pause, errLockWait = 200 * time.Millisecond, 1205
-	ran := []string{"SET SESSION lock_wait_timeout = 0", t.Change.SQL() + ", ALGORITHM=INPLACE, LOCK=EXCLUSIVE"}
+	ran := []string{"SET SESSION lock_wait_timeout = 0", t.sql() + ", ALGORITHM=INPLACE, LOCK=EXCLUSIVE"}
 	if err := l.Exec(ctx, ran[0]); err != nil { // MySQL makes it 1
 		return notRun(codeWrongSession, err.Error())
 	}

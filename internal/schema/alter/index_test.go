@@ -124,6 +124,43 @@ func TestOnlyATransactionThatMayOutlastTheWaitIsNamed(t *testing.T) {
 	}
 }
 
+func TestAChangeAtOnceHidesItsIndexFirst(t *testing.T) {
+	const (
+		add    = "ALTER TABLE `shop`.`t` ADD INDEX `by_a` (`a`)"
+		addNew = "ALTER TABLE `shop`.`t` ADD INDEX IF NOT EXISTS `by_a` (`a`)"
+		alter  = "ALTER TABLE `shop`.`t` ALTER INDEX `by_a`"
+		shown  = ", KEY by_a (a)"
+		hidden = shown + " INVISIBLE"
+	)
+	mariaDB, mySQL := model.FlavourMariaDB, model.FlavourPXC
+	for name, c := range map[string]struct {
+		flavour model.Flavour
+		release model.Release
+		keys    [3]string
+		want    []string
+	}{
+		"MariaDB 10.6": {mariaDB, 100600, [3]string{}, []string{add + " IGNORED", alter + " NOT IGNORED"}},
+		"MariaDB 10.5": {mariaDB, 100527, [3]string{}, []string{add}},
+		"8.0":          {mySQL, 80036, [3]string{}, []string{add + " INVISIBLE", alter + " VISIBLE"}},
+		"5.7":          {mySQL, 50744, [3]string{}, []string{add}},
+		"interrupted":  {mySQL, 80036, [3]string{hidden, hidden, shown}, []string{alter + " VISIBLE"}},
+		"half done":    {mariaDB, 101100, [3]string{shown}, []string{addNew + " IGNORED", alter + " NOT IGNORED"}},
+	} {
+		all := newScene(t).turn.Copies
+		for i := range all {
+			all[i].Table = tableWith(t, c.keys[i])
+			all[i].Node.Sample.Server.Flavour, all[i].Node.Sample.Server.Release = c.flavour, c.release
+			if has := all.Has(all[i].Node.ID, byA); has != (c.keys[i] == shown) {
+				t.Errorf("%s: with %q, the change counts as made: %v", name, c.keys[i], has)
+			}
+		}
+		got := (&AtOnce{Change: byA, Copies: all}).script()
+		if !slices.EqualFunc(got, c.want, func(got, want string) bool { return got == want+online }) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
 func TestACopyThatWasNotReadProvesNothing(t *testing.T) {
 	all := newScene(t).turn.Copies
 	all[0].Table = tableWith(t, ", KEY by_a (a)")

@@ -58,7 +58,8 @@ func Unfinished(h *actions.History) (*actions.Procedure, *Order) {
 			continue
 		}
 		changed := slices.ContainsFunc(h.Runs, func(r actions.PastRun) bool {
-			return r.Part == p.ID && r.Action == Index && r.Stage != actions.Stopped.String() && r.Stage != actions.Wrong.String()
+			alters := r.Part == p.ID && (r.Action == Index || r.Action == IndexAtOnce)
+			return alters && r.Stage != actions.Stopped.String() && r.Stage != actions.Wrong.String()
 		})
 		if p.State != "done" && (p.State != "aborted" || changed) {
 			return &p, details.Index

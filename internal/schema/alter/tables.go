@@ -79,12 +79,9 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 	return err
 }
 
-// Small reports whether a server builds an index on the table in seconds. It goes by the size, since a timed read
-// during an overload measures the overload. The copies must be Known.
+// Small reports whether the table is small on all nodes. The copies must be Known.
 func (all Copies) Small() bool {
-	const mostRows, mostBytes = 1_000_000, 256 << 20
-	isLarge := func(c Copy) bool { return c.Table.Rows > mostRows || c.Table.DataBytes > mostBytes }
-	return !slices.ContainsFunc(all, isLarge)
+	return !slices.ContainsFunc(all, func(c Copy) bool { return !c.Table.Small() })
 }
 
 // mayBeCalled reports whether stored procedures may run on the table, on any node.

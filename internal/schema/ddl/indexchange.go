@@ -47,7 +47,30 @@ func (c IndexChange) MadeIn(t *Table) bool {
 	if c.Drop {
 		return x == nil
 	}
-	return x != nil && c.Concerns(x)
+	return x != nil && c.Concerns(x) && !x.Hidden
+}
+
+// HiddenIn reports whether a table has the index that the change adds, but keeps it from the optimizer.
+func (c IndexChange) HiddenIn(t *Table) bool {
+	x := t.Index(c.Index.Name)
+	return !c.Drop && x != nil && c.Concerns(x) && x.Hidden
+}
+
+// HiddenSQL is SQL for an index that the optimizer is not to use yet.
+func (c IndexChange) HiddenSQL(s Server) string {
+	if s.mariaDB() {
+		return c.SQL() + " IGNORED"
+	}
+	return c.SQL() + " INVISIBLE"
+}
+
+// RevealSQL returns the statement that lets the optimizer use the index.
+func (c IndexChange) RevealSQL(s Server) string {
+	sql := "ALTER TABLE " + c.Table.SQL() + " ALTER INDEX " + quote.Name(c.Index.Name)
+	if s.mariaDB() {
+		return sql + " NOT IGNORED"
+	}
+	return sql + " VISIBLE"
 }
 
 // Why nodes may not differ in an index.

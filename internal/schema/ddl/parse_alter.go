@@ -110,7 +110,7 @@ func (p *parser) alterClause(c *clauses) {
 		optional, old := p.acceptMariaDB("if exists"), p.name()
 		c.addColumn(p.column(), old, optional)
 	case p.accept("alter index", "alter key"):
-		p.require(p.server.since(100600, 80000))
+		p.require(p.server.HidesIndexes())
 		edit := indexEdit{optional: p.acceptMariaDB("if exists"), name: p.name()}
 		if p.server.mariaDB() {
 			edit.hidden = p.expect("ignored", "not ignored") == "ignored"

@@ -42,6 +42,9 @@ func (s Server) since(mariaDB, mySQL model.Release) bool {
 	return s.Release >= mySQL
 }
 
+// HidesIndexes reports whether an index can be IGNORED or INVISIBLE.
+func (s Server) HidesIndexes() bool { return s.since(100600, 80000) }
+
 const never model.Release = 1 << 30
 
 func (s Server) value(name, usual string) string {

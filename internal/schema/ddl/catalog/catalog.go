@@ -130,3 +130,10 @@ func query(ctx context.Context, s *ask.Session, sql string, columns int, row fun
 func where(schemaColumn, tableColumn string, name ddl.Name) string {
 	return " WHERE " + schemaColumn + " = " + quote.Literal(name.Schema) + " AND " + tableColumn + " = " + quote.Literal(name.Table)
 }
+
+// Small reports whether a server builds an index on the table in seconds. It goes by the size, since a timed read
+// during an overload measures the overload.
+func (t *Table) Small() bool {
+	const mostRows, mostBytes = 1_000_000, 256 << 20
+	return t.Rows <= mostRows && t.DataBytes <= mostBytes
+}

@@ -169,7 +169,7 @@ func TestChangesAreJudgedOnARealCluster(t *testing.T) {
 	t.Run("ways", func(t *testing.T) {
 		defer keepWriting(t, one)()
 		for sql, want := range map[string]Way{
-			"CREATE INDEX c ON big (c)": NodeByNode, "CREATE UNIQUE INDEX c ON big (c)": QuietTime,
+			"CREATE INDEX c ON big (c)": AtOnce, "CREATE UNIQUE INDEX c ON big (c)": QuietTime,
 			"CREATE FULLTEXT INDEX c ON big (c)": OnlineTool, "OPTIMIZE TABLE big": OnlineTool,
 			"ALTER TABLE big CHANGE k z bigint": QuietTime, "UPDATE big SET k = 0": InBatches,
 			"CREATE TRIGGER g BEFORE INSERT ON big FOR EACH ROW SET @a = 1; OPTIMIZE TABLE big": QuietTime,

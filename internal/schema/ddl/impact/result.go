@@ -31,6 +31,7 @@ type Way string
 const (
 	AsItIs     Way = "as-it-is"
 	NodeByNode Way = "node-by-node"
+	AtOnce     Way = "at-once" // an index on a small table
 	OnlineTool Way = "online-tool"
 	InBatches  Way = "in-batches"
 	QuietTime  Way = "quiet-time" // nothing avoids the stall

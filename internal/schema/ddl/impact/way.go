@@ -17,6 +17,9 @@ import (
 func (m *migration) advise(ctx context.Context, r *Result, t *table, c *ddl.Change) {
 	if r.Index != nil {
 		r.Way, r.Advice = NodeByNode, "node by node, while the others take the writes"
+		if t.now.Small() && (r.Index.Drop || m.nodes[0].server.HidesIndexes()) {
+			r.Way, r.Advice = AtOnce, "at once, or node by node if stored procedures use the table"
+		}
 		r.Command, _ = shellLine(slices.Concat([]string{"galeratop", "ddl", "--run", "-e", r.Index.SQL()}, m.Target))
 		return
 	}

@@ -1,0 +1,149 @@
+package alter
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// A transaction whose snapshot is older than an index gets error 1412 when it uses that index, and stays open. So a
+// change at once builds the index hidden from the optimizer, and reveals it when those transactions have ended.
+
+// CodeStillHidden ends a change at once that has built its index, but has not revealed it.
+const CodeStillHidden = "index-still-hidden"
+
+const (
+	// snapshotWait is how long the older transactions get to end.
+	snapshotWait = 10 * time.Second
+	// snapshotPoll leaves InnoDB the pause after which it lists its transactions anew.
+	snapshotPoll = 500 * time.Millisecond
+)
+
+// Hides reports whether the change adds an index, and all servers can hide it at first.
+func (f *AtOnce) Hides() bool {
+	cannot := func(c Copy) bool { return !serverOf(c.Node).HidesIndexes() }
+	return !f.Change.Drop && !slices.ContainsFunc(f.Copies, cannot)
+}
+
+// addSnapshotEffects says what becomes of the transactions that are older than the index.
+func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
+	const fails = " gets error 1412 if it then uses the index, and stays open."
+	if f.Change.Drop {
+		return
+	}
+	if !f.Hides() {
+		risk.Add(p, "These servers cannot hide an index. A transaction that has read before the change"+fails)
+		return
+	}
+	waits := "The index is ignored until all older transactions have ended. "
+	longer := "that lasts over " + phrase.Span(snapshotWait) + " more"
+	if f.Preset {
+		p.Effects = append(p.Effects, waits+"One "+longer+" is left alone, and the change stops and asks.")
+		return
+	}
+	p.Effects = append(p.Effects, waits+"That wait takes at most "+phrase.Span(snapshotWait)+".")
+	risk.Add(p, "An older transaction "+longer+fails)
+}
+
+// buildAndReveal runs whichever of the two statements is still needed.
+func (f *AtOnce) buildAndReveal(ctx context.Context, r *actions.Run, step int, n *model.Node) actions.Outcome {
+	var built actions.Outcome
+	if !f.isBuilt() {
+		built = runOnAll(ctx, r, n, f.statement(true))
+		if built.Stage != actions.Verifying {
+			return built
+		}
+	}
+	const waiting = "The index is ignored until the older transactions have ended."
+	r.Publish(actions.Progress{Step: step, Stage: actions.Verifying, Text: waiting})
+	if err := f.awaitSafeToReveal(ctx, r); err != nil {
+		text := prose.Join("The index is not in use yet", prose.Sentence(model.Printable(err.Error(), 500)))
+		return actions.Outcome{Stage: actions.NotYet, Code: CodeStillHidden, Text: text, Ran: built.Ran}
+	}
+	out := runOnAll(ctx, r, n, f.reveal())
+	out.Ran = slices.Concat(built.Ran, out.Ran)
+	if out.Stage != actions.Verifying { // the table has changed all the same
+		out.Stage, out.Code = actions.NotYet, CodeStillHidden
+	}
+	return out
+}
+
+func (f *AtOnce) awaitSafeToReveal(ctx context.Context, r *actions.Run) error {
+	// The ALTER returns when its own node is done. A slower one goes on giving out snapshots without the index.
+	now := *f
+	err := retry(r, f.Stall.High+time.Minute, func() error {
+		now.Copies = Read(ctx, r.Runner, f.Change.Table, f.Copies)
+		if len(now.Copies) == 0 || !now.isBuilt() {
+			return errors.New("not all nodes are seen to have it")
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	builtAt := time.Now()
+	err = retry(r, snapshotWait, func() error {
+		for _, c := range now.Copies {
+			if err := checkNoneOlder(ctx, r.Runner, c.Node, builtAt); err != nil {
+				return fmt.Errorf("on %s, %w", c.Node.Name, err)
+			}
+		}
+		return nil
+	})
+	if !f.Preset && !errors.Is(err, errCancelled) { // the person has accepted the risk
+		return nil
+	}
+	return err
+}
+
+var errCancelled = errors.New("the action was cancelled")
+
+// retry calls try until it succeeds, and returns its last error when the time is up.
+func retry(r *actions.Run, limit time.Duration, try func() error) error {
+	for end := time.Now().Add(limit); ; {
+		err := try()
+		if err == nil || time.Now().After(end) {
+			return err
+		}
+		select {
+		case <-r.Stopping():
+			return errCancelled
+		case <-time.After(snapshotPoll):
+		}
+	}
+}
+
+// checkNoneOlder fails unless a node is seen to have no transaction that may have begun before a time. A SELECT in
+// autocommit does not count, since it leaves nothing open.
+func checkNoneOlder(ctx context.Context, r *actions.Runner, n *model.Node, since time.Time) error {
+	const sql = "SELECT trx_mysql_thread_id, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age, " +
+		"trx_autocommit_non_locking AS lone_select FROM information_schema.INNODB_TRX"
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	s, err := ask.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	var older int64
+	seconds := int64(time.Since(since).Seconds()) // rounded down, since the server counts whole seconds
+	err = s.Each(ctx, sql, 3, func(row ask.Row) {
+		thread, age, autocommit := row.Num(0).V, row.Num(1).Or(seconds), row.Num(2).V == 1
+		if thread != 0 && age >= seconds && !autocommit {
+			older = thread
+		}
+	})
+	if err != nil || older == 0 {
+		return err
+	}
+	return fmt.Errorf("thread %d has a transaction that is older than the index, and would fail on it", older)
+}
