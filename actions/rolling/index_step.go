@@ -63,10 +63,6 @@ func offerWaysOut(q *steps.Question, o *alter.Order) {
 	if o.AtOnce {
 		q.Text = "try again, stop here, take the change back, or make it node by node"
 		q.Answers = append(q.Answers, wordNodeByNode)
-		if o.Preset { // a person may accept the risk at which the preset has stopped
-			q.Text = "try again, stop here, take the change back, or choose a way yourself"
-			q.Answers = append(q.Answers, wordAtOnce)
-		}
 		return
 	}
 	q.Text = "try again, stop here, take the change back, or finish it on all nodes at once"
@@ -121,9 +117,7 @@ func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	f, writers, title := a.view.atOnce, fixedWriters(s, o, a.view.copies), alter.Title(o.Index.IndexChange)
 	if o.Index.AtOnce && f != nil {
-		forecast := *f
-		forecast.Preset = o.Index.Preset
-		plan := forecast.Plan(s, a.Session)
+		plan := f.Plan(s, a.Session)
 		out.Title, out.Turns, out.Lost = plan.Title+": all writes wait for "+f.Stall.String(), nil, plan.Risks
 		harmless := slices.DeleteFunc(plan.Effects, func(text string) bool { return slices.Contains(plan.Risks, text) })
 		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)

@@ -119,45 +119,36 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 	wantNodeByNode()
 }
 
-func TestAnIndexStaysIgnoredWhileAnOlderTransactionIsOpen(t *testing.T) {
+func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *testing.T) {
 	c := scene.PatientCluster(t)
 	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_1000",
 		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)")
 	scene.Checksums(t, c, "shop.orders")
-	audit := actiontest.TempAudit(t)
-	want := func(index, ignoredOn string, o inprocess.Alter, answers ...string) {
+	wantInUse := func(column string, answers ...string) {
 		t.Helper()
-		_ = alterLab(t, c, audit, "", o, &program.Typist{Answers: append(answers, "q", "q")}) // leaving is an error too
-		has, ignored := nodesWith(t, c, "shop.orders", index), nodesWith(t, c, "shop.orders", "IGNORED")
-		if has != "db1 db2 db3" || ignored != ignoredOn {
-			t.Fatalf("want %s on all nodes, and ignored on %q; it is on %q, and ignored on %q",
-				index, ignoredOn, has, ignored)
+		o := inprocess.Alter{Statement: fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)}
+		hands := &program.Typist{Answers: append(answers, "q", "q")}
+		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))
+		has, ignored := nodesWith(t, c, "shop.orders", "by_"+column), nodesWith(t, c, "shop.orders", "IGNORED")
+		if has != "db1 db2 db3" || ignored != "" {
+			t.Fatalf("want by_%s in use on all nodes; it is on %q, and ignored on %q", column, has, ignored)
 		}
 	}
-	old, err := c.Node(3).DB().Conn(t.Context())
+
+	old, err := c.Node(3).DB().BeginTx(t.Context(), nil)
 	actiontest.Must(t, err)
-	defer func() { _ = old.Close() }()
-	send := func(statement string) {
-		t.Helper()
-		_, err := old.ExecContext(t.Context(), statement)
-		actiontest.Must(t, err)
-	}
+	_, err = old.ExecContext(t.Context(), "SELECT * FROM shop.carts")
+	actiontest.Must(t, err)
+	wantInUse("a", "shop")
+	actiontest.Must(t, old.Commit())
 
-	send("START TRANSACTION WITH CONSISTENT SNAPSHOT")
-	want("by_a", "db1 db2 db3", inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.orders (a)"}, "shop")
-	send("SELECT id FROM shop.orders WHERE a = 7")
-	send("COMMIT")
-	want("by_a", "", inprocess.Alter{}, "shop") // --resume
-
-	t.Log("without the journal, the same statement finishes it, by either way")
+	t.Log("the same statement finishes an interrupted change, by either way")
 	for column, answers := range map[string][]string{"b": {"shop"}, "c": {"node-by-node", "shop"}} {
-		statement := fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)
-		scene.Exec(t, c.Node(1), statement+" IGNORED")
+		scene.Exec(t, c.Node(1), fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s) IGNORED", column))
 		scene.Checksums(t, c, "shop.orders")
-		audit = actiontest.TempAudit(t)
-		want("by_"+column, "", inprocess.Alter{Statement: statement}, answers...)
+		wantInUse(column, answers...)
 	}
 }
 

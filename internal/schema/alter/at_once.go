@@ -39,7 +39,7 @@ type AtOnce struct {
 	Stall  impact.Range // of all writes; one node takes as long by itself
 	Copies Copies
 	Called bool // stored procedures may run on the table
-	Preset bool // galeratop has chosen this way, and so must neither abort a CALL nor fail an older transaction
+	Preset bool // galeratop has chosen this way, and so must not abort a CALL
 	notes  []impact.Note
 }
 
@@ -151,6 +151,5 @@ func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcom
 	if !f.Hides() {
 		return runOnAll(ctx, r, n, f.script()...)
 	}
-	f.Preset = old.Preset
 	return f.buildAndReveal(ctx, r, step, n)
 }

@@ -44,14 +44,9 @@ func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
 		risk.Add(p, "These servers cannot hide an index. A transaction that has read before the change"+fails)
 		return
 	}
-	waits := "The index is ignored until all older transactions have ended. "
-	longer := "that lasts over " + phrase.Span(snapshotWait) + " more"
-	if f.Preset {
-		p.Effects = append(p.Effects, waits+"One "+longer+" is left alone, and the change stops and asks.")
-		return
-	}
-	p.Effects = append(p.Effects, waits+"That wait takes at most "+phrase.Span(snapshotWait)+".")
-	risk.Add(p, "An older transaction "+longer+fails)
+	wait := phrase.Span(snapshotWait)
+	p.Effects = append(p.Effects, "The index is ignored until the older transactions have ended, for up to "+wait+".")
+	risk.Add(p, "A transaction that has read before the change, and is still open "+wait+" after it,"+fails)
 }
 
 // buildAndReveal runs whichever of the two statements is still needed.
@@ -65,7 +60,7 @@ func (f *AtOnce) buildAndReveal(ctx context.Context, r *actions.Run, step int, n
 	}
 	const waiting = "The index is ignored until the older transactions have ended."
 	r.Publish(actions.Progress{Step: step, Stage: actions.Verifying, Text: waiting})
-	if err := f.awaitSafeToReveal(ctx, r); err != nil {
+	if err := f.awaitOlder(ctx, r, step); err != nil {
 		text := prose.Join("The index is not in use yet", prose.Sentence(model.Printable(err.Error(), 500)))
 		return actions.Outcome{Stage: actions.NotYet, Code: CodeStillHidden, Text: text, Ran: built.Ran}
 	}
@@ -77,7 +72,8 @@ func (f *AtOnce) buildAndReveal(ctx context.Context, r *actions.Run, step int, n
 	return out
 }
 
-func (f *AtOnce) awaitSafeToReveal(ctx context.Context, r *actions.Run) error {
+// awaitOlder waits until all nodes have the index, and then for the transactions that are older.
+func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run, step int) error {
 	// The ALTER returns when its own node is done. A slower one goes on giving out snapshots without the index.
 	now := *f
 	err := retry(r, f.Stall.High+time.Minute, func() error {
@@ -99,10 +95,14 @@ func (f *AtOnce) awaitSafeToReveal(ctx context.Context, r *actions.Run) error {
 		}
 		return nil
 	})
-	if !f.Preset && !errors.Is(err, errCancelled) { // the person has accepted the risk
-		return nil
+	if errors.Is(err, errCancelled) {
+		return err
 	}
-	return err
+	if err != nil { // one forgotten transaction must not keep the index from an overloaded cluster
+		text := prose.Join("The wait is over", prose.Sentence(model.Printable(err.Error(), 500)))
+		r.Publish(actions.Progress{Step: step, Stage: actions.Verifying, Text: text})
+	}
+	return nil
 }
 
 var errCancelled = errors.New("the action was cancelled")
@@ -145,5 +145,5 @@ func checkNoneOlder(ctx context.Context, r *actions.Runner, n *model.Node, since
 	if err != nil || older == 0 {
 		return err
 	}
-	return fmt.Errorf("thread %d has a transaction that is older than the index, and would fail on it", older)
+	return fmt.Errorf("thread %d still has a transaction that is older than the index", older)
 }
