@@ -99,15 +99,15 @@ func fixedWriters(s *model.Snapshot, o *Order, all alter.Copies) (names []string
 }
 
 // hurtsLessAtOnce reports whether a plain ALTER is the better way. On a small table it is over before one node would be
-// drained. Writers that stay on a node wait as long for that node's build, and can make it fail; a longer stall is
-// worth moving them by hand.
+// drained, but only a hidden index spares the older transactions. Writers that stay on a node wait as long for that
+// node's build, and can make it fail; a longer stall is worth moving them by hand.
 func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	const longest = 90 * time.Second // the upper end of the forecast, which is three times the likely one
 	f := v.atOnce
 	if f == nil || f.Called || f.Plan(s, v.Session).Refusal() != "" {
 		return false
 	}
-	if f.Copies.Small() {
+	if f.Copies.Small() && (f.Hides() || f.Change.Drop) {
 		return true
 	}
 	return f.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil

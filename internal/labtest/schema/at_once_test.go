@@ -20,8 +20,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
-// keepOrdering has clients write twice around a slow read. After an error they go on with the next BEGIN, which
-// commits whatever is still open. stop returns the number of errors.
+// keepOrdering has clients write twice around a slow read, for which they took their snapshot earlier. After an error
+// they go on with the next BEGIN, which commits whatever is still open. stop returns the number of errors.
 func keepOrdering(t *testing.T, nodes []*cluster.Node) (stop func() int64) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var all sync.WaitGroup
@@ -29,6 +29,7 @@ func keepOrdering(t *testing.T, nodes []*cluster.Node) (stop func() int64) {
 	order := func(conn *sql.Conn, token int64) {
 		for _, statement := range []string{
 			"BEGIN", fmt.Sprintf("INSERT INTO shop.carts VALUES (%d, 0)", token),
+			"SELECT COUNT(*) FROM shop.carts", fmt.Sprintf("DO SLEEP(%d)", token%5), // some outlast the build
 			"SELECT COUNT(*) FROM shop.orders WHERE MD5(id) <> '' AND a IN (0, 7)",
 			fmt.Sprint("UPDATE shop.carts SET paid = 1 WHERE token = ", token), "COMMIT",
 		} {
@@ -116,6 +117,39 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 		"GRANT SELECT ON shop.* TO ops@'%'")
 	scene.Checksums(t, c, "shop.orders")
 	wantNodeByNode()
+}
+
+func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *testing.T) {
+	c := scene.PatientCluster(t)
+	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
+		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
+		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_1000",
+		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)")
+	scene.Checksums(t, c, "shop.orders")
+	wantInUse := func(column string, answers ...string) {
+		t.Helper()
+		o := inprocess.Alter{Statement: fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)}
+		hands := &program.Typist{Answers: append(answers, "q", "q")}
+		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))
+		has, ignored := nodesWith(t, c, "shop.orders", "by_"+column), nodesWith(t, c, "shop.orders", "IGNORED")
+		if has != "db1 db2 db3" || ignored != "" {
+			t.Fatalf("want by_%s in use on all nodes; it is on %q, and ignored on %q", column, has, ignored)
+		}
+	}
+
+	old, err := c.Node(3).DB().BeginTx(t.Context(), nil)
+	actiontest.Must(t, err)
+	_, err = old.ExecContext(t.Context(), "SELECT * FROM shop.carts")
+	actiontest.Must(t, err)
+	wantInUse("a", "shop")
+	actiontest.Must(t, old.Commit())
+
+	t.Log("the same statement finishes an interrupted change, by either way")
+	for column, answers := range map[string][]string{"b": {"shop"}, "c": {"node-by-node", "shop"}} {
+		scene.Exec(t, c.Node(1), fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s) IGNORED", column))
+		scene.Checksums(t, c, "shop.orders")
+		wantInUse(column, answers...)
+	}
 }
 
 // answerWhenAsked types an answer at each prompt, and calls first between the first prompt and its answer.
