@@ -199,7 +199,8 @@ func TestAllThatMatchTheFilterAreKilledTogetherAndOnesThatComeLaterAreNot(t *tes
 		}
 	})
 	onKill(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
-		s.Press("/", "shop_web", "Enter", "\x0b").Has("Kill 6 queries on 3 nodes", "Type shop-prod and Enter").Golden("kill-many-120x40", false)
+		s.Press("/", "shop_web", "Enter", "\x0b").Has("Kill 6 queries on 3 nodes", "Type shop-prod and Enter")
+		s.Golden("kill-many-120x40", false)
 		s.Tick(2).Has("Kill 6 queries").Lacks("9000").Press("shop-prod", "Enter")
 		if got := r.ran(); len(got) != 6 || strings.Contains(fmt.Sprint(got), "900") {
 			t.Errorf("ran %q", got)

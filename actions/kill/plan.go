@@ -35,7 +35,9 @@ func PlanHit(s *model.Snapshot, session actions.Session, rule *Rule, found threa
 	return p
 }
 
-func planFor(subject *killSubject, s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey) *actions.Plan {
+func planFor(
+	subject *killSubject, s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey,
+) *actions.Plan {
 	k := newKillPlanner(s, session, subject)
 	for _, key := range chosen {
 		if k.added[key] {

@@ -107,7 +107,10 @@ func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	if f == nil || f.Called || f.Plan(s, v.Session).Refusal() != "" {
 		return false
 	}
-	if f.Copies.Small() && (f.Hides() || f.Change.Drop) {
+	if !f.Hides() && !f.Change.Drop {
+		return false
+	}
+	if f.Copies.Small() {
 		return true
 	}
 	return f.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil
@@ -126,6 +129,13 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 		addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 		return
 	}
+	if o.Index.Preset && drainCutsCalls(s, o, f) {
+		out.Title, out.Code, out.Turns = title+": no way is proposed", CodeNoSafeWay, nil
+		out.Lost = []string{alter.AbortsCalls, cutsCalls}
+		out.Means = "Stop the callers first, or choose a way."
+		out.Question.Text, out.Question.Answers = "see its plan", []string{wordNodeByNode, wordAtOnce}
+		return
+	}
 	out.Title = title + ", node by node"
 	if writers != nil { // no refusal: they can be moved to a node that is done, or by a balancer that is not configured
 		out.Code = alter.CodeStillWrites
@@ -136,7 +146,9 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	}
 	if f != nil {
 		out.Lost = []string{"Node by node, " + priceByNode(writers, f)}
-		if f.Called {
+		if drainCutsCalls(s, o, f) {
+			out.Lost = append(out.Lost, cutsCalls)
+		} else if f.Called {
 			out.Lost = append(out.Lost, alter.AbortsCalls)
 		}
 		out.Means = prose.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
@@ -144,6 +156,18 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	}
 	describeIndex(out, s, o)
 	addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
+}
+
+// CodeNoSafeWay asks for the way of an index change, since each can stop a stored procedure halfway.
+const CodeNoSafeWay = "no-safe-way"
+
+const cutsCalls = "Node by node, the drain closes connections. A CALL then ends halfway, and may be sent again."
+
+// drainCutsCalls reports whether a drain may close a connection under a CALL. Only ProxySQL moves a client between two
+// of its statements.
+func drainCutsCalls(s *model.Snapshot, o *Order, f *alter.AtOnce) bool {
+	cuts := func(b model.Balancer) bool { return b.Kind != model.BalancerProxySQL }
+	return f != nil && f.Called && o.Drain > 0 && slices.ContainsFunc(s.Balancers, cuts)
 }
 
 const seeOtherWay = "start, or to see the other plan"

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
@@ -201,5 +202,26 @@ func TestAnUnfinishedIndexChangeAdmitsOnlyItsOwnUndo(t *testing.T) {
 	o.Index = o.Index.Undo().Undo()
 	if undo, err := Begin(audit, "shop", o, noon); err != nil || undo.ID != first.ID || !o.Index.Drop {
 		t.Errorf("the undo: %+v, %v", undo, err)
+	}
+}
+
+func TestNoWayIsProposedWhereEachWouldStopACallHalfway(t *testing.T) {
+	for name, c := range map[string]struct{ called, preset, asks bool }{
+		"procedures may run":  {true, true, true},
+		"a person has chosen": {true, false, false},
+		"there are none":      {false, true, false},
+	} {
+		s := indexFixture(t)
+		s.balance(model.BackendActive, model.BackendActive, model.BackendActive)
+		galera.Complete(s.Snapshot)
+		s.atOnce, s.order.Index.Preset = &alter.AtOnce{Change: byA, Copies: s.copies, Called: c.called}, c.preset
+		a := &Assistant{Requested: s.order, view: s.View}
+		move := &steps.Move{Question: &steps.Question{Answers: []string{"shop"}}}
+		a.askForIndex(move, s.Snapshot, &s.order)
+		starts := slices.Contains(move.Question.Answers, "shop")
+		if starts == c.asks || (move.Code == CodeNoSafeWay) != c.asks {
+			t.Errorf("%s: the answers are %q with the code %q, want a choice of the way: %v",
+				name, move.Question.Answers, move.Code, c.asks)
+		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 )
 
 func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
-	n := &model.Node{ID: "db1", Sample: &model.Sample{Server: model.Server{Flavour: model.FlavourMariaDB, Release: 101119}}}
+	server := model.Server{Flavour: model.FlavourMariaDB, Release: 101119}
+	n := &model.Node{ID: "db1", Sample: &model.Sample{Server: server}}
 	s := &model.Snapshot{Nodes: []*model.Node{n}}
 	known := &queryrule.Offer{Digests: []balancer.Digest{{ID: "0x1"}}, Instances: []queryrule.Instance{{Name: "lb1"}}}
 	awaited, unread := &queryrule.Offer{}, &queryrule.Offer{Unread: balancer.ErrDigestsAbort}
@@ -35,7 +36,7 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
 		"a leak":                     {old: true, idle: true, want: KillOnce},
 		"a storm behind ProxySQL":    {proxy: known, want: RollBack},
-		"a CALL behind ProxySQL":     {proxy: known, writes: true, call: culprit.SignBody, premise: MustNotKill, want: RollBack},
+		"a CALL behind ProxySQL":     {proxy: known, call: culprit.SignBody, premise: MustNotKill, want: RollBack},
 		"no copy has ended yet":      {proxy: awaited, want: KillOnce},
 		"the digests cannot be read": {proxy: unread, want: Index, code: CodeUnread},
 	} {

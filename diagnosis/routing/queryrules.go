@@ -17,7 +17,8 @@ import (
 func findQueryRules(f *front) []model.Finding {
 	x := model.Finding{
 		Action: clue.RemoveQueryRule,
-		Why:    "For as long as the rule is there, each client that sends the statement loses its connection and its transaction.",
+		Why: "For as long as the rule is there, each client that sends the statement loses its connection, " +
+			"and its transaction is rolled back.",
 		Do: []string{
 			"Fix the statement first, as with an index, or the overload comes back. Then remove the rule.",
 			"A read-only console cannot remove it. galeratop help balancers has the statements for the admin port.",

@@ -119,12 +119,33 @@ func (p *post) work(ctx context.Context, r *actions.Runner, node string) {
 
 var errOrderedKills = errors.New("its release runs each KILL in total order")
 
-func (p *post) pass(ctx context.Context, out *pass) (err error) {
+func (p *post) pass(ctx context.Context, out *pass) error {
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	if p.crew.lasting && p.crew.kills() && p.ordersKills() {
 		return errOrderedKills
 	}
+	if err := p.prepare(ctx, out); err != nil {
+		return err
+	}
+	if err := p.look(ctx, out); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(out.copies, func(t *thread) bool { return t.Active() }) {
+		p.matched = out.at
+	}
+	if !p.crew.kills() || p.stopped.Load() {
+		p.sparesAll(out)
+		return nil
+	}
+	err := p.killDue(ctx, out, !p.crew.Idle)
+	p.done = p.policy.isDone(out, p.attempts) && err == nil
+	p.doneOnce = p.doneOnce || p.done || len(out.sent) > 0
+	return err
+}
+
+// prepare reads what is due less often than the threads.
+func (p *post) prepare(ctx context.Context, out *pass) (err error) {
 	if err := p.connect(ctx); err != nil {
 		return err
 	}
@@ -139,20 +160,7 @@ func (p *post) pass(ctx context.Context, out *pass) (err error) {
 		}
 		p.counted, p.full = time.Now(), out.counters.full
 	}
-	if err := p.look(ctx, out); err != nil {
-		return err
-	}
-	if slices.ContainsFunc(out.copies, func(t *thread) bool { return t.Active() }) {
-		p.matched = out.at
-	}
-	if !p.crew.kills() || p.stopped.Load() {
-		p.sparesAll(out)
-		return nil
-	}
-	err = p.killDue(ctx, out, !p.crew.Idle)
-	p.done = p.policy.isDone(out, p.attempts) && err == nil
-	p.doneOnce = p.doneOnce || p.done || len(out.sent) > 0
-	return err
+	return nil
 }
 
 func (p *post) pause(last *pass) time.Duration {

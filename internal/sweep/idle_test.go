@@ -12,7 +12,7 @@ import (
 func TestOnlyWhatIsIdleAsLongAsTheFindingSaysIsClosed(t *testing.T) {
 	var all []thread
 	for _, seconds := range []time.Duration{10, 40, 100, 200} {
-		all = append(all, with(listed("web", "Sleep", ""), func(t *thread) { t.Time = seconds * time.Second }))
+		all = append(all, with(listed("Sleep", ""), func(t *thread) { t.Time = seconds * time.Second }))
 	}
 	for want, hint := range map[int]Selector{
 		3: {},

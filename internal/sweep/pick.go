@@ -165,19 +165,20 @@ func (all *picked) settle(ctx context.Context, w *sweeper, p *pass, err error, l
 
 // settleUnhit leaves a pick open if the next pass may still hit it. t is nil if the list lacks it.
 func (all *picked) settleUnhit(w *sweeper, pick *Pick, read *reading, t *thread, last bool) {
-	if t == nil && w.session != nil && !w.session.Server.CanSeeAll {
+	switch {
+	case t == nil && w.session != nil && !w.session.Server.CanSeeAll:
 		pick.miss(actions.Stopped, "it is not visible, since the account lacks PROCESS on "+w.node.Name)
-		return
-	}
-	if all.Rule != nil && (t == nil || !all.covers(read, t)) {
+	case all.Rule != nil && (t == nil || !all.covers(read, t)):
 		pick.miss(actions.Stopped, "it has ended, or no longer matches the rule")
-		return
-	}
-	if t == nil {
+	case t == nil:
 		pick.Gone = true
 		pick.settle(actions.Done, "The thread was already gone.")
-		return
+	default:
+		all.settleListed(w, pick, read, t, last)
 	}
+}
+
+func (all *picked) settleListed(w *sweeper, pick *Pick, read *reading, t *thread, last bool) {
 	// MariaDB can misreport a thread for an instant; see steady in package ask.
 	flickers := t.Command == "Busy" || (t.State == threads.Isolated && !threads.RunsDDL(t.Process))
 	mismatch := pick.Mismatch(t.Process, read.answered, all.Closes)

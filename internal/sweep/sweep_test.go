@@ -28,13 +28,13 @@ var ormStart = "SELECT " + strings.Repeat("o.email AS o_email, ", 200) + "o.id F
 
 var server = &model.Node{ID: "db1", Sample: &model.Sample{Slow: model.Slow{Transactions: &model.Transactions{}}}}
 
-func listed(user, command, text string) thread {
-	t := new(reader).threadOf(ask.Row{"7", "70", user, "web1:1", "app", command, "9000", "", text}, 8000)
+func listed(command, text string) thread {
+	t := new(reader).threadOf(ask.Row{"7", "70", "web", "web1:1", "app", command, "9000", "", text}, 8000)
 	t.Node, t.written = server, model.N(0)
 	return t
 }
 
-func runs(rest string) thread { return listed("web", "Query", ormStart+rest) }
+func runs(rest string) thread { return listed("Query", ormStart+rest) }
 
 func with(t thread, change func(*thread)) thread {
 	t.Process = new(*t.Process)
@@ -77,7 +77,7 @@ func TestOnlyAPersonsPickGivesAnErrorToAStatementThatMayHaveATransaction(t *test
 		"InnoDB does not list it":    {change(func(t *thread) { t.autocommit = false }), connection},
 		"it has only read":           {change(func(t *thread) { t.examined = examined{written: model.N(0)} }), connection},
 		"it has written":             {change(func(t *thread) { t.examined = examined{written: model.N(1)} }), connection},
-		"a write":                    {listed("web", "Query", "UPDATE orders SET v = 1"), connection},
+		"a write":                    {listed("Query", "UPDATE orders SET v = 1"), connection},
 		"the server has no query ID": {change(func(t *thread) { t.QueryID = model.Num{} }), connection},
 		"in a stored function":       {change(func(t *thread) { t.restless = true }), connection},
 		"in a CALL":                  {change(func(t *thread) { t.call = culprit.SignBody }), spared},
@@ -115,7 +115,7 @@ func TestAListOfTransactionsIsAsOldAsTheLastPauseOfItsReadings(t *testing.T) {
 }
 
 func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
-	chosen, sleeper := with(runs("email = 'a'"), func(t *thread) { t.autocommit = true }), listed("web", "Sleep", "")
+	chosen, sleeper := with(runs("email = 'a'"), func(t *thread) { t.autocommit = true }), listed("Sleep", "")
 	sleeper.Time = time.Minute
 	of := func(hint Selector, all ...thread) repeated { return repeated{Survey: surveyed(hint, all...)} }
 	kill := of(Selector{Form: chosen.form}, chosen)
@@ -156,8 +156,8 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 			table, with(runs("id = 1"), func(t *thread) { t.Time = time.Millisecond }), spared,
 		},
 		"a locking read":        {table, runs("id = 1 FOR UPDATE"), spared},
-		"a write to the table":  {table, listed("web", "Query", "UPDATE orders SET v = 1"), spared},
-		"another table":         {table, listed("web", "Query", "SELECT 'orders' FROM orders2"), spared},
+		"a write to the table":  {table, listed("Query", "UPDATE orders SET v = 1"), spared},
+		"another table":         {table, listed("Query", "SELECT 'orders' FROM orders2"), spared},
 		"idle":                  {idle, sleeper, connection},
 		"idle on another host":  {idle, with(sleeper, func(t *thread) { t.Host = "web12:1" }), spared},
 		"idle in a transaction": {idle, with(sleeper, func(t *thread) { t.Trx = &model.Transaction{} }), spared},
@@ -336,7 +336,7 @@ func TestOneReadingDecidesOnEachVictimOfItsBatch(t *testing.T) {
 	}{
 		"it goes on":        {chosen, true},
 		"it is gone":        {with(chosen, func(t *thread) { t.ID = 8 }), false},
-		"it is idle":        {listed("web", "Sleep", ""), false},
+		"it is idle":        {listed("Sleep", ""), false},
 		"at something else": {runs("id = 1"), false},
 	} {
 		again := &recheck{&reading{threads: []thread{c.now}}, []uint64{7, 8}, time.Now().Add(time.Hour)}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/actions/kill"
@@ -153,7 +154,7 @@ func killThreads(s *console.Console, n *model.Node, ids []uint64, kind kill.Kind
 }
 
 func raiseConnections(s *console.Console, n *model.Node, limit int64) {
-	order := variables.Order{Name: "max_connections", Value: fmt.Sprint(limit), Node: n.ID}
+	order := variables.Order{Name: "max_connections", Value: strconv.FormatInt(limit, 10), Node: n.ID}
 	c := &ChangeProposal{Node: n.ID, Session: s.Session(), ExtraDemand: PlanDemand | model.SubjectSettings}
 	c.First = variables.Plan(s.Present(), c.Session, order)
 	Propose(s, c)

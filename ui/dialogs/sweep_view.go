@@ -91,24 +91,37 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	case !kills && !isRule:
 		next.add(false, "lift the limit; asks first", "u", without(m.undo))
 	}
-	if kills && (!keeps || tally.Throttles) {
-		lasting := status.Idle || !status.Writes
-		next.add(tally.CameBack && lasting && status.MayRepeat(now), "keep it away; asks first", "x", keepAway(&status))
+	if kills {
+		next.addOtherKills(&status, tally, keeps, now)
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
 		next.add(keeps || tally.CameBack, "find the index that it lacks, which is the lasting fix", "e", explain)
 	}
-	if kills && keeps && !status.Idle && !tally.Throttles {
-		throttles := asksAgain(&status, sweepProposal{step: storm.Throttle})
-		next.add(false, "let one copy run, and keep killing the rest; asks first", "t", throttles)
-	}
-	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
-	if (kills || isRule) && status.User != "" && troubled {
-		limits := without(func(s *console.Console) { proposeLimit(s, &status) })
-		next.add(false, "limit the account, with all else that it runs; asks first", "l", limits)
+	if kills || isRule {
+		next.addLimit(&status, now)
 	}
 	return next.all, next.proposes
+}
+
+func (k *nextKeys) addOtherKills(status *sweep.Status, tally sweep.Tally, keeps bool, now *model.Snapshot) {
+	switch {
+	case !keeps || tally.Throttles:
+		proposed := tally.CameBack && !status.Writes && status.MayRepeat(now)
+		k.add(proposed, "keep it away; asks first", "x", keepAway(status))
+	case !status.Idle:
+		throttles := asksAgain(status, sweepProposal{step: storm.Throttle})
+		k.add(false, "let one copy run, and keep killing the rest; asks first", "t", throttles)
+	}
+}
+
+// addLimit adds a step that is never proposed.
+func (k *nextKeys) addLimit(status *sweep.Status, now *model.Snapshot) {
+	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
+	if status.User != "" && troubled {
+		limits := without(func(s *console.Console) { proposeLimit(s, status) })
+		k.add(false, "limit the account, with all else that it runs; asks first", "l", limits)
+	}
 }
 
 // keepAway proposes what follows a single kill. Beside a query rule, these copies were in ProxySQL's queue before it.

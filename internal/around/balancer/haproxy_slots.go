@@ -51,9 +51,10 @@ func EndClosed(ctx context.Context, c Client, sessions []clue.Origin) (sent []st
 
 // endClosed also returns the sessions whose server side is still open.
 func (s *session) endClosed(ctx context.Context, some []clue.Origin) (sent []string, open []clue.Origin, err error) {
-	var shows, shutdowns []string
-	for _, o := range some {
-		shows = append(shows, "show sess "+o.Stream)
+	var shutdowns []string
+	shows := make([]string, len(some))
+	for i, o := range some {
+		shows[i] = "show sess " + o.Stream
 	}
 	dumps, err := s.ask(ctx, shows...)
 	for i, dump := range dumps {

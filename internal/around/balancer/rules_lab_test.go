@@ -249,7 +249,8 @@ func (c cutting) Write(data []byte) (int, error) {
 
 func survivesCuts(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	rule, saved := s.ruleFor(search, true), []string{"LOAD MYSQL QUERY RULES FROM DISK", "SET mysql-max_connections = 10000"}
+	rule := s.ruleFor(search, true)
+	saved := []string{"LOAD MYSQL QUERY RULES FROM DISK", "SET mysql-max_connections = 10000"}
 	s.Admin(t, saved[1], "LOAD MYSQL VARIABLES TO RUNTIME")
 	s.Admin(t, pendingEdits...)
 	want := s.state()

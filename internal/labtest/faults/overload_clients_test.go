@@ -99,27 +99,17 @@ func (c *clients) pause(mean time.Duration) {
 	}
 }
 
-// repeat starts clients that send a request again after a pause. A refused login is repeated after about a second. The
-// result measures how many requests are served in a second.
-func (c *clients) repeat(user string, count int, pause time.Duration, request ...string) func(time.Duration) float64 {
-	var served atomic.Int64
+// repeat starts clients that send a request again after a pause. A refused login is repeated after about a second.
+func (c *clients) repeat(user string, count int, pause time.Duration, request ...string) {
 	for i := range count {
 		db, ctx := c.open(user), c.tb.Context()
 		c.all.Go(func() {
 			for ; ctx.Err() == nil; c.pause(pause) {
-				switch connected, err := c.send(ctx, db, i, request); {
-				case !connected:
+				if connected, _ := c.send(ctx, db, i, request); !connected {
 					c.pause(time.Second)
-				case err == nil:
-					served.Add(1)
 				}
 			}
 		})
-	}
-	return func(over time.Duration) float64 {
-		before := served.Load()
-		time.Sleep(over)
-		return float64(served.Load()-before) / over.Seconds()
 	}
 }
 

@@ -50,7 +50,7 @@ const (
 	goesOn    = "there was more to do"
 	rests     = "nothing is proposed"
 	declined  = "no kill will help"
-	explained = "the statement is explained, and no index is advised"
+	explained = "the statement is explained, and no way to an index is proposed"
 	cured     = "the checkout is served"
 )
 
@@ -60,6 +60,8 @@ func (p *person) act() (end string) {
 	screen := p.console.Text()
 	has := func(text string) bool { return strings.Contains(screen, text) }
 	switch {
+	case has("no way is proposed"):
+		return explained
 	case has("── Add index "):
 		p.buildIndex(screen)
 	case has("── Reading"):

@@ -142,7 +142,17 @@ func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *te
 	_, err = old.ExecContext(t.Context(), "SELECT * FROM shop.carts")
 	actiontest.Must(t, err)
 	wantInUse("a", "shop")
+
+	t.Log("an older transaction that has written keeps the index ignored")
+	_, err = old.ExecContext(t.Context(), "INSERT INTO shop.carts VALUES (1, 0)")
+	actiontest.Must(t, err)
+	both := inprocess.Alter{Statement: "CREATE INDEX by_both ON shop.orders (b, c)"}
+	_ = alterLab(t, c, actiontest.TempAudit(t), "", both, &program.Typist{Answers: []string{"shop", "q", "q"}})
+	if ignored := nodesWith(t, c, "shop.orders", "IGNORED"); ignored != "db1 db2 db3" {
+		t.Errorf("the index is ignored on %q, want on all nodes", ignored)
+	}
 	actiontest.Must(t, old.Commit())
+	scene.Exec(t, c.Node(1), "DROP INDEX by_both ON shop.orders")
 
 	t.Log("the same statement finishes an interrupted change, by either way")
 	for column, answers := range map[string][]string{"b": {"shop"}, "c": {"node-by-node", "shop"}} {

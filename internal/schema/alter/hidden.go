@@ -36,17 +36,17 @@ func (f *AtOnce) Hides() bool {
 
 // addSnapshotEffects says what becomes of the transactions that are older than the index.
 func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
-	const fails = " gets error 1412 if it then uses the index, and stays open."
 	if f.Change.Drop {
 		return
 	}
 	if !f.Hides() {
-		risk.Add(p, "These servers cannot hide an index. A transaction that has read before the change"+fails)
+		risk.Add(p, "These servers cannot hide an index. A transaction that has read before the change "+
+			"gets error 1412 if it then uses the index, and stays open.")
 		return
 	}
 	wait := phrase.Span(snapshotWait)
 	p.Effects = append(p.Effects, "The index is ignored until the older transactions have ended, for up to "+wait+".")
-	risk.Add(p, "A transaction that has read before the change, and is still open "+wait+" after it,"+fails)
+	p.Effects = append(p.Effects, "If one of them has written and lasts longer, the index stays ignored.")
 }
 
 // buildAndReveal runs whichever of the two statements is still needed.
@@ -60,7 +60,7 @@ func (f *AtOnce) buildAndReveal(ctx context.Context, r *actions.Run, step int, n
 	}
 	const waiting = "The index is ignored until the older transactions have ended."
 	r.Publish(actions.Progress{Step: step, Stage: actions.Verifying, Text: waiting})
-	if err := f.awaitOlder(ctx, r, step); err != nil {
+	if err := f.awaitOlder(ctx, r); err != nil {
 		text := prose.Join("The index is not in use yet", prose.Sentence(model.Printable(err.Error(), 500)))
 		return actions.Outcome{Stage: actions.NotYet, Code: CodeStillHidden, Text: text, Ran: built.Ran}
 	}
@@ -73,7 +73,7 @@ func (f *AtOnce) buildAndReveal(ctx context.Context, r *actions.Run, step int, n
 }
 
 // awaitOlder waits until all nodes have the index, and then for the transactions that are older.
-func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run, step int) error {
+func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run) error {
 	// The ALTER returns when its own node is done. A slower one goes on giving out snapshots without the index.
 	now := *f
 	err := retry(r, f.Stall.High+time.Minute, func() error {
@@ -87,22 +87,21 @@ func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run, step int) error
 		return err
 	}
 	builtAt := time.Now()
-	err = retry(r, snapshotWait, func() error {
+	checkAll := func(counts func(written int64) bool) error {
 		for _, c := range now.Copies {
-			if err := checkNoneOlder(ctx, r.Runner, c.Node, builtAt); err != nil {
+			if err := checkNoneOlder(ctx, r.Runner, c.Node, builtAt, counts); err != nil {
 				return fmt.Errorf("on %s, %w", c.Node.Name, err)
 			}
 		}
 		return nil
-	})
-	if errors.Is(err, errCancelled) {
+	}
+	err = retry(r, snapshotWait, func() error { return checkAll(func(int64) bool { return true }) })
+	if err == nil || errors.Is(err, errCancelled) {
 		return err
 	}
-	if err != nil { // one forgotten transaction must not keep the index from an overloaded cluster
-		text := prose.Join("The wait is over", prose.Sentence(model.Printable(err.Error(), 500)))
-		r.Publish(actions.Progress{Step: step, Stage: actions.Verifying, Text: text})
-	}
-	return nil
+	// A forgotten reader must not keep the index from an overloaded cluster. It has no half that it could commit.
+	time.Sleep(snapshotPoll)
+	return checkAll(func(written int64) bool { return written > 0 })
 }
 
 var errCancelled = errors.New("the action was cancelled")
@@ -124,9 +123,11 @@ func retry(r *actions.Run, limit time.Duration, try func() error) error {
 
 // checkNoneOlder fails unless a node is seen to have no transaction that may have begun before a time. A SELECT in
 // autocommit does not count, since it leaves nothing open.
-func checkNoneOlder(ctx context.Context, r *actions.Runner, n *model.Node, since time.Time) error {
+func checkNoneOlder(
+	ctx context.Context, r *actions.Runner, n *model.Node, since time.Time, counts func(written int64) bool,
+) error {
 	const sql = "SELECT trx_mysql_thread_id, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age, " +
-		"trx_autocommit_non_locking AS lone_select FROM information_schema.INNODB_TRX"
+		"trx_autocommit_non_locking AS lone_select, trx_rows_modified FROM information_schema.INNODB_TRX"
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	s, err := ask.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
@@ -136,9 +137,10 @@ func checkNoneOlder(ctx context.Context, r *actions.Runner, n *model.Node, since
 	defer s.Close()
 	var older int64
 	seconds := int64(time.Since(since).Seconds()) // rounded down, since the server counts whole seconds
-	err = s.Each(ctx, sql, 3, func(row ask.Row) {
+	err = s.Each(ctx, sql, 4, func(row ask.Row) {
 		thread, age, autocommit := row.Num(0).V, row.Num(1).Or(seconds), row.Num(2).V == 1
-		if thread != 0 && age >= seconds && !autocommit {
+		isOlder := thread != 0 && age >= seconds
+		if isOlder && !autocommit && counts(row.Num(3).V) {
 			older = thread
 		}
 	})
