@@ -94,6 +94,9 @@ func (k *killPlanner) title() string {
 			if k.subject.kind == Connection {
 				return "Kill the connection of " + what
 			}
+			if k.subject.guarded {
+				return "End the statement of " + what
+			}
 			return "Kill the query of " + what
 		}
 	}

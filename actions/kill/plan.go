@@ -249,7 +249,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 // statement is killStatement, or the choice that is made just before the KILL.
 func (s *killSubject) statement(n *model.Node, p *model.Process) string {
 	if s.mayClose() {
-		return killStatement(Connection, n, p) + ", or KILL QUERY if it is a SELECT in autocommit"
+		return fmt.Sprintf("KILL thread %d: its connection, or its query if that is a SELECT in autocommit", p.ID)
 	}
 	return killStatement(s.kind, n, p)
 }

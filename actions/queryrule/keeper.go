@@ -210,14 +210,15 @@ func (j *job) report(s *model.Snapshot) sweep.Report {
 			has = append(has, k.name())
 		}
 	}
-	copies, before := j.Copies()
+	copies, before := j.Copies(s)
 	stillRun := copies > max(before/2, 1)
 	report.Settles, status.Lingers = stillRun && j.Age() < oldCopiesEndWithin, stillRun && j.mayKill(s)
 	report.Count = phrase.Int(matched) + " matched"
 	report.Text = phrase.Number(int(matched), "statement has", "statements have") + " matched. " +
 		phrase.Number(int(copies), "copy runs", "copies run") + " now. " + describePlaces(has)
 	j.worked = j.worked || len(has) > 0
-	status.InPart = report.Err != nil && j.worked && j.wanted == (len(has) > 0)
+	isThere := len(has) > 0
+	status.InPart = report.Err != nil && j.worked && isThere == j.wanted // there while wanted, and gone afterwards
 	if status.InPart {
 		report.Text, report.Err = prose.Join(report.Text, "It failed in "+model.Printable(report.Err.Error(), 300)), nil
 	}

@@ -40,10 +40,13 @@ type Offer struct {
 	// Instances are all configured ProxySQLs, in their order.
 	Instances []Instance
 
-	user     string // with which the clients log in to ProxySQL
-	prepared bool   // most clients execute it as a prepared statement
-	outside  bool   // there is a sign that the copies run outside transactions
-	looked   time.Time
+	user            string // with which the clients log in to ProxySQL
+	prepared        bool   // most clients execute it as a prepared statement
+	queued          bool   // the copies had to wait for a connection
+	hasTransactions bool   // the account has sent any
+	// setsAutocommit is true if clients of the account may begin their transactions without BEGIN.
+	setsAutocommit bool
+	looked         time.Time
 }
 
 // Instance is what one ProxySQL has told.
@@ -107,11 +110,22 @@ func (o *Offer) readDigests(ctx context.Context, proxies []balancer.Proxy, form 
 		all, one.standsBy = append(all, one.digests...), len(o.matching(one.digests, form)) == 0
 	}
 	o.Digests = o.matching(all, form)
-	ofTransaction := func(d balancer.Digest) bool { return transactional.MatchString(d.Text) }
-	o.outside = o.outside || o.MostAutocommit || !slices.ContainsFunc(all, ofTransaction)
+	sends := func(statement *regexp.Regexp) bool {
+		return slices.ContainsFunc(all, func(d balancer.Digest) bool { return statement.MatchString(d.Text) })
+	}
+	o.setsAutocommit = sends(setAutocommit)
+	o.hasTransactions = o.setsAutocommit || sends(beginOrCommit)
 }
 
-var transactional = regexp.MustCompile(`(?i)^(begin|start transaction|commit|set .*autocommit)\b`)
+var (
+	setAutocommit = regexp.MustCompile(`(?i)^set .*\bautocommit\b`)
+	beginOrCommit = regexp.MustCompile(`(?i)^(begin|start transaction|commit)\b`)
+)
+
+// runsOutside reports whether there is a sign that the copies run outside transactions. Of a SELECT, the server tells.
+func (o *Offer) runsOutside() bool {
+	return o.MostAutocommit || !o.hasTransactions || (o.Writes && o.queued)
+}
 
 // eachProxy asks all at the same time, so that one that hangs delays no other.
 func eachProxy(ctx context.Context, proxies []balancer.Proxy, ask func(context.Context, int)) {
@@ -152,7 +166,7 @@ func (o *Offer) sentAs(sessions []balancer.Session) (form string, proxied bool) 
 		}
 	}
 	o.user, o.prepared = most.user, 2*prepared[most] > counts[most]
-	o.outside = o.Writes && 4*waited[most] > counts[most] // of a SELECT, the server tells
+	o.queued = 4*waited[most] > counts[most]
 	return most.form, 4*counts[most] >= len(o.Clients) // the lists are of different moments
 }
 

@@ -49,13 +49,13 @@ func (o *Offer) Helpful(s *model.Snapshot) (Form, *actions.Refusal) {
 		return Divert, actions.NewRefusal(codeNoRule, strings.Join(o.obstacles(), ". "))
 	}
 	noDiversion, noRollback := o.whyNot(s, Divert), o.whyNot(s, RollBack)
-	switch {
-	case o.outside && noDiversion == nil:
+	if noRollback == nil && o.setsAutocommit {
+		noRollback = actions.NewRefusal(codeUnsafe, "clients that reconnect can lose autocommit=0")
+	}
+	// No server shows whether a write is inside a transaction, so a diversion may still help.
+	mayRunOutside := o.runsOutside() || (o.Writes && noRollback != nil)
+	if mayRunOutside && noDiversion == nil {
 		return Divert, nil
-	case noRollback == nil:
-		return RollBack, nil
-	case o.Writes: // no server shows whether a write is inside a transaction
-		return Divert, noDiversion
 	}
 	return RollBack, noRollback
 }
@@ -133,6 +133,10 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 		p.Effects = append(p.Effects, "A transaction that has begun is left alone.")
 	} else {
 		risk.Add(p, "Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
+		if o.setsAutocommit {
+			risk.Add(p, "A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
+		}
+		p.Effects = append(p.Effects, "A copy that is prepared, or has a ? in its text, runs on.")
 	}
 	if slices.ContainsFunc(o.Digests, func(d balancer.Digest) bool { return d.Cut }) {
 		risk.Add(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
@@ -166,7 +170,10 @@ func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
 		rule.Text = ""
 		lines = slices.Concat(lines,
 			[]string{"-- on the admin port of " + phrase.And(names.Of[wait]) + "; this rule does not end by itself"},
-			pasteable(rule.Statements()), []string{"-- to undo:"}, pasteable(balancer.Removal(rule.QueryRule)))
+			pasteable(rule.Statements()), []string{"-- to undo, later:"})
+		for _, line := range pasteable(balancer.Removal(rule.QueryRule)) { // or one paste would do both
+			lines = append(lines, "-- "+line)
+		}
 	}
 	return lines
 }
@@ -175,7 +182,7 @@ var sqlWord = regexp.MustCompile(`(?:'[^']*'|[^' ])+`)
 
 // pasteable breaks statements into lines that fit any screen. A break inside quotes would become part of the value.
 func pasteable(statements []string) (lines []string) {
-	const width = 76
+	const width = 74
 	for _, sql := range statements {
 		line := ""
 		for _, word := range sqlWord.FindAllString(sql+";", -1) {

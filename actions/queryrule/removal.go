@@ -23,6 +23,9 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule clue.QueryRule
 	p.Action, p.Subject, p.Level = clue.RemoveQueryRule, removal{rule}, session.Raise(actions.LevelYes)
 	p.Title = "Remove the query rule of " + mark.User(rule.By)
 	text := "DELETE FROM mysql_query_rules for that rule; LOAD MYSQL QUERY RULES TO RUNTIME"
+	if rule.Wait > 0 {
+		text = "restore mysql-connect_timeout_server_max; LOAD MYSQL VARIABLES TO RUNTIME; " + text
+	}
 	if rule.By == "" {
 		text = "copy the rows of galeratop_pending_* back, and drop those tables"
 	}

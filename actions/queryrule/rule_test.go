@@ -73,11 +73,11 @@ func TestProxySQLShowsWhatTheClientsOfTheCopiesSend(t *testing.T) {
 		"a CALL that has queued":     {8, balancer.Session{SeenAs: "lb:1", Statement: call, Time: 2 * onServer}, call, true},
 	} {
 		o := offerOf(search)
-		o.looked, o.Writes = time.Now(), true
+		o.looked = time.Now()
 		o.Began = o.looked.Add(-onServer)
 		form, proxied := o.sentAs(slices.Repeat([]balancer.Session{c.session}, c.count))
-		if proxied != (c.want != "") || (proxied && form != sqltext.Normalise(c.want)) || o.outside != c.outside {
-			t.Errorf("%s: got %q, proxied %v, outside %v; want %q and %v", name, form, proxied, o.outside, c.want, c.outside)
+		if proxied != (c.want != "") || (proxied && form != sqltext.Normalise(c.want)) || o.queued != c.outside {
+			t.Errorf("%s: got %q, proxied %v, outside %v; want %q and %v", name, form, proxied, o.queued, c.want, c.outside)
 		}
 	}
 }
@@ -103,7 +103,8 @@ func TestAFormIsChosenOnlyWhereItLeavesNoTransactionOpen(t *testing.T) {
 		"those of others can move":   {on: mariaDB, outside: true, notPersistent: []string{"batch"}, want: RollBack},
 	} {
 		o := offerOf(search)
-		o.outside, o.prepared, o.Writes, o.Instances[0].NotPersistent = c.outside, c.prepared, c.writes, c.notPersistent
+		o.hasTransactions, o.prepared, o.Writes = !c.outside, c.prepared, c.writes
+		o.Instances[0].NotPersistent = c.notPersistent
 		form, why := o.Helpful(c.on)
 		if (why == nil) != (c.code == "") || (why == nil && form != c.want) {
 			t.Errorf("%s: got form %d and %+v, want %d and %q", name, form, why, c.want, c.code)
@@ -114,6 +115,14 @@ func TestAFormIsChosenOnlyWhereItLeavesNoTransactionOpen(t *testing.T) {
 		if p := o.Plan(c.on, actions.Session{ReadOnly: true}, form); (ByHand(c.on, p) != nil) != (c.code == "") {
 			t.Errorf("%s: want the statements printed only if they are safe, got %q", name, ByHand(c.on, p))
 		}
+	}
+}
+
+func TestNoRollbackIsProposedForAnAccountThatSetsAutocommit(t *testing.T) {
+	o := offerOf(search)
+	o.hasTransactions, o.setsAutocommit = true, true
+	if _, why := o.Helpful(mariaDB); why == nil || why.Code != codeUnsafe {
+		t.Errorf("got %+v, want a refusal: a driver that reconnects would go on in autocommit", why)
 	}
 }
 
@@ -143,7 +152,7 @@ func TestARuleThatWeMayNotAddIsPrintedWithItsUndoing(t *testing.T) {
 		for _, form := range []Form{Divert, RollBack} {
 			p := o.Plan(mariaDB, c.session, form)
 			lines := ByHand(mariaDB, p)
-			undoes := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "DELETE") })
+			undoes := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "-- DELETE") })
 			for _, line := range lines {
 				if len(line) > 78 || strings.Count(line, "'")%2 != 0 {
 					t.Errorf("%s: a terminal would break a value in %q", name, line)

@@ -35,8 +35,8 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		"a CALL":                     {old: true, writes: true, call: culprit.SignBody, want: Index, code: sweep.CodeInCall},
 		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
 		"a leak":                     {old: true, idle: true, want: KillOnce},
-		"a storm behind ProxySQL":    {proxy: known, want: RollBack},
-		"a CALL behind ProxySQL":     {proxy: known, call: culprit.SignBody, premise: MustNotKill, want: RollBack},
+		"a storm behind ProxySQL":    {proxy: known, want: Divert},
+		"a CALL behind ProxySQL":     {proxy: known, call: culprit.SignBody, premise: MustNotKill, want: Divert},
 		"no copy has ended yet":      {proxy: awaited, want: KillOnce},
 		"the digests cannot be read": {proxy: unread, want: Index, code: CodeUnread},
 	} {

@@ -21,7 +21,7 @@ func findQueryRules(f *front) []model.Finding {
 			"and its transaction is rolled back.",
 		Do: []string{
 			"Fix the statement first, as with an index, or the overload comes back. Then remove the rule.",
-			"A read-only console cannot remove it. galeratop help balancers has the statements for the admin port.",
+			"To remove it by hand, see the statements in galeratop help balancers.",
 		},
 	}
 	first := &x.Blame.QueryRule

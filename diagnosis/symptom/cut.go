@@ -1,7 +1,10 @@
 package symptom
 
 import (
+	"slices"
+
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -16,6 +19,9 @@ func ended(c *model.Counts) int64 {
 }
 
 func findCutConnections(v *rule.View) []model.Finding {
+	if slices.ContainsFunc(v.Balancers, disconnectsClients) { // the finding query-rule says so
+		return nil
+	}
 	var f model.Finding
 	var rate float64
 	grown := false
@@ -48,4 +54,9 @@ func findCutConnections(v *rule.View) []model.Finding {
 		asHabit(&f)
 	}
 	return []model.Finding{f}
+}
+
+// disconnectsClients reports whether a balancer has a query rule of galeratop's that rolls back.
+func disconnectsClients(b model.Balancer) bool {
+	return slices.ContainsFunc(b.Found.Rules, func(r clue.QueryRule) bool { return !r.Diverts })
 }

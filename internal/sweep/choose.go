@@ -32,6 +32,7 @@ const (
 	unlisted
 	inCall
 	inTransaction
+	inAutocommit
 	unsorted
 	mayHold
 	inUse
@@ -50,6 +51,7 @@ var reasonTexts = [reasons]string{
 	unlisted:      "in a transaction of unknown size",
 	inCall:        "inside a stored procedure",
 	inTransaction: "inside a transaction",
+	inAutocommit:  "outside a transaction",
 	unsorted:      "too new to rule out a transaction",
 	mayHold:       "possibly holding a transaction or a lock",
 	inUse:         "not idle for that long yet",
@@ -92,7 +94,9 @@ func (v *Survey) sparesStatement(t *thread) reason {
 		return quick
 	case v.sparesTransactions() && t.inTransaction == model.On:
 		return inTransaction
-	case v.sparesTransactions() && t.unsorted:
+	case v.sparesAutocommit() && t.inTransaction == model.Off:
+		return inAutocommit
+	case t.unsorted && t.inTransaction != model.On && v.sparesOneKind():
 		return unsorted
 	case t.written.V > v.mostRows():
 		return tooLarge
@@ -105,6 +109,10 @@ func (v *Survey) sparesStatement(t *thread) reason {
 // sparesTransactions is true where most copies run in autocommit. One inside a transaction is then likely to be part of
 // something else, such as a checkout that sends the same statement.
 func (v *Survey) sparesTransactions() bool { return v.MostAutocommit && !v.Broad }
+
+// sparesAutocommit is true where most copies run inside transactions. A driver that reconnects silently can lose
+// autocommit=0. Its next copy is then outside one, and a kill would leave the write before it committed.
+func (v *Survey) sparesAutocommit() bool { return v.mostInTransactions && !v.Broad }
 
 func (r *reading) sparesIdle(t *thread, idleFor time.Duration) reason {
 	sample := t.Node.Sample
@@ -134,3 +142,5 @@ func (v *Survey) mostRows() int64 {
 	const trifle = 10_000 // rows; they are rolled back in a fraction of a second
 	return 2*v.price.usual + trifle
 }
+
+func (v *Survey) sparesOneKind() bool { return v.sparesTransactions() || v.sparesAutocommit() }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
@@ -27,6 +28,7 @@ type Job struct {
 	// The survey's mutex guards these.
 	status         Status
 	began, settled time.Time
+	serving        int  // the nodes that answered at the last tick
 	braked         bool // it has paused once, and will not again
 	halted         error
 }
@@ -154,9 +156,7 @@ func (j *Job) update(s *model.Snapshot, report Report) Status {
 	j.crew.sent = append(j.crew.sent, report.Sent...)
 	status.Report, status.Err = report, cmp.Or(j.halted, report.Err)
 	status.Before, status.Now = j.before, j.serviceSince(s, j.began.Add(settles))
-	if report.Settles {
-		j.settled = time.Now()
-	}
+	j.noteSettling(s, report)
 	j.brake(s)
 	switch {
 	case status.Err != nil:
@@ -167,12 +167,25 @@ func (j *Job) update(s *model.Snapshot, report Report) Status {
 	return *status
 }
 
+// noteSettling keeps the brake from blaming the step for what the clients suffer anyway, as when their node is lost.
+func (j *Job) noteSettling(s *model.Snapshot, report Report) {
+	const failover = 10 * time.Second
+	if report.Settles && time.Now().After(j.settled) {
+		j.settled = time.Now()
+	}
+	serving := len(lookup.Where(j.NodesIn(s), reachable))
+	if serving < j.serving {
+		j.settled = time.Now().Add(failover)
+	}
+	j.serving = serving
+}
+
 // Copies counts those that run now, and those that ran before the step, on average.
-func (v *Survey) Copies() (now, before float64) {
+func (v *Survey) Copies(s *model.Snapshot) (now, before float64) {
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
-	for _, m := range v.meters {
-		now += float64(len(m.running))
+	for _, n := range lookup.Where(v.NodesIn(s), reachable) {
+		now += float64(len(v.meterOf(n.ID).running))
 	}
 	return now, v.before.copies
 }

@@ -90,7 +90,7 @@ func (k *Kills) Execute(ctx context.Context, r *actions.Run, step int) actions.O
 }
 
 func (k *Kills) report(s *model.Snapshot) (Report, nodeState) {
-	copies, copiesBefore := k.Copies()
+	copies, copiesBefore := k.Copies(s)
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	all, killed, now := k.crew.sumNodes(s), k.crew.killed, k.status.Now

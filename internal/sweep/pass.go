@@ -127,7 +127,7 @@ func (w *sweeper) choose(due []*thread, out *pass) (victims []*thread) {
 		switch t.spared {
 		case none:
 			victims = append(victims, t)
-		case tooLarge, unlisted, inCall, inTransaction:
+		case tooLarge, unlisted, inCall, inTransaction, inAutocommit:
 			spared[t.ID] = true
 			if !w.spared[t.ID] {
 				out.spared++

@@ -76,7 +76,7 @@ func (v *Survey) title() string {
 }
 
 // MayBroaden reports whether Selector.Broad makes a difference.
-func (v *Survey) MayBroaden() bool { return v.Idle || v.MostAutocommit }
+func (v *Survey) MayBroaden() bool { return v.Idle || v.MostAutocommit || v.mostInTransactions }
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {

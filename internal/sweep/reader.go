@@ -80,7 +80,7 @@ type reader struct {
 	procedures   *clue.Procedures
 	// Those three were last asked for at these times.
 	transactionsAt, originsAt, proceduresAt time.Time
-	// InnoDB's list of transactions was last read at listRead, and is not older than listMade.
+	// listRead is when we last read INNODB_TRX. InnoDB caches that list, and has made it at listMade or later.
 	listRead, listMade time.Time
 }
 

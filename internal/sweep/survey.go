@@ -49,7 +49,8 @@ type Survey struct {
 	// Connections counts those of the account, and Cores those of the smallest node; 0 if unknown.
 	Connections, Cores int
 
-	terms *terms.Filter
+	terms              *terms.Filter
+	mostInTransactions bool // of the SELECTs
 	// unread says why nodes were not read, and originsErr why a balancer was not.
 	unread     []error
 	originsErr error
@@ -236,6 +237,7 @@ func (v *Survey) describe(copies []*thread) {
 	v.Writes = v.Writes || v.Call != culprit.NoSign
 	if v.Filter == nil && !v.Writes { // a filter is the person's own choice of threads
 		v.MostAutocommit = transactions[model.Off] > transactions[model.On]
+		v.mostInTransactions = !v.MostAutocommit && transactions[model.On] > 0
 	}
 	slices.SortFunc(copies, func(a, b *thread) int {
 		return cmp.Or(cmp.Compare(a.written.V, b.written.V), cmp.Compare(a.Time, b.Time))

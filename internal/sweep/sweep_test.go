@@ -146,6 +146,7 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 		"not yet known to be in autocommit": {narrow, with(chosen, func(t *thread) { t.unsorted = true }), spared},
 		"after BEGIN, and asked for":        {broad, begun, connection},
 		"after BEGIN, as most":              {mostlyBegun, begun, connection},
+		"in autocommit, unlike most":        {mostlyBegun, autocommit, spared},
 		"the host with 60 %":                {leak, sleeper, connection},
 		"the host with 40 %":                {leak, other, spared},
 		"the host with 40 %, asked for":     {allHosts, other, connection},
@@ -209,6 +210,7 @@ func TestALastingStepPausesOnceIfCommitsFallInItsFirstMinute(t *testing.T) {
 		before          float64 // a second
 		commits         int64   // in 5 s
 		writes, settles bool
+		lost            int
 		want            bool
 	}{
 		"they have fallen":           {lasts: time.Hour, age: 10 * time.Second, before: 30, commits: 95, want: true},
@@ -218,12 +220,14 @@ func TestALastingStepPausesOnceIfCommitsFallInItsFirstMinute(t *testing.T) {
 		"a single kill has no pause": {age: 10 * time.Second, before: 30},
 		"from nearly none":           {lasts: time.Hour, age: 10 * time.Second, before: 0.2},
 		"the statement commits":      {lasts: time.Hour, age: 10 * time.Second, before: 30, writes: true},
+		"a node has just been lost":  {lasts: time.Hour, age: 10 * time.Second, before: 30, lost: 1},
 		"old copies still run":       {lasts: time.Hour, age: 10 * time.Second, before: 30, settles: true},
 	} {
 		now := time.Now()
 		v := &Survey{Selector: Selector{Nodes: []string{n.ID}}, Writes: c.writes}
 		k := v.kills(Order{Lasts: c.lasts})
 		k.began, k.settled, v.before = now.Add(-c.age), now.Add(-c.age), Service{Known: true, Commits: c.before}
+		k.serving = 1 + c.lost
 		v.meterOf(n.ID).marks = []totals{{at: now.Add(-5 * time.Second)}, {at: now, counters: counters{commits: c.commits}}}
 		if paused := k.update(s, Report{Settles: c.settles}).WhenPaused.Known; paused != c.want || k.crew.kills() == c.want {
 			t.Errorf("%s: paused %v and kills %v, want a pause: %v", name, paused, k.crew.kills(), c.want)

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -87,7 +88,7 @@ func (r surveyReply) Apply(s *console.Console) bool {
 
 func (p *looker) byHandLines(e *console.Env) (lines []string) {
 	if len(p.byHand) > 0 && !e.Privacy {
-		lines = []string{"-- y copies these statements"}
+		lines = []string{"-- y copies all " + phrase.Count(len(p.byHand), "line") + ", also those that do not fit here"}
 	}
 	for _, sql := range p.byHand {
 		if e.Privacy {

@@ -42,7 +42,7 @@ const editedPrefix, runningPrefix = "galeratop_pending_", "galeratop_running_"
 var setAsideTables = "sqlite_master WHERE name LIKE " + quote.SQLite(editedPrefix+"%")
 
 func (t editedTable) setAside() []string {
-	const differences = "CREATE TABLE %s AS SELECT * FROM %s WHERE %[4]s EXCEPT SELECT * FROM %[3]s WHERE %[4]s"
+	const differences = "CREATE TABLE %[1]s AS SELECT * FROM %[2]s WHERE %[4]s EXCEPT SELECT * FROM %[3]s WHERE %[4]s"
 	edited, running := editedPrefix+t.name, runningPrefix+t.name
 	return append([]string{
 		"DROP TABLE IF EXISTS " + running,
@@ -58,11 +58,11 @@ func (t editedTable) putBack() []string {
 
 // exchange replaces the rows that are in one table by those of another. It can be repeated.
 func (t editedTable) exchange(out, in string) []string {
-	const remove = "DELETE FROM %s WHERE (%s) IN (SELECT %[2]s FROM %s EXCEPT SELECT %[2]s FROM %[4]s)"
+	const remove = "DELETE FROM %[1]s WHERE (%[2]s) IN (SELECT %[2]s FROM %[3]s EXCEPT SELECT %[2]s FROM %[4]s)"
 	return []string{"REPLACE INTO " + t.name + " SELECT * FROM " + in, fmt.Sprintf(remove, t.name, t.key, out, in)}
 }
 
-// loadAlone applies one statement, which can be repeated, to the tables in memory and to what runs.
+// loadAlone applies one statement twice: to the edited rows, which come back afterwards, and to those that are loaded.
 func (p *proxySQL) loadAlone(ctx context.Context, m module, change string) error {
 	statements := []string{change}
 	for _, t := range m.tables {

@@ -150,6 +150,10 @@ func rollsBack(t *testing.T, n *cluster.Node) {
 	if _, err := s.session("BEGIN").ExecContext(t.Context(), search, 2); err != nil {
 		t.Errorf("want a statement with parameters left alone, got %v", err)
 	}
+	digests, err := s.client.Digests(t.Context(), "shop")
+	if !slices.ContainsFunc(digests, func(d balancer.Digest) bool { return d.Text == "SET autocommit = ?" }) {
+		t.Errorf("want the digests to show an account that sets autocommit, got %v, %v", digests, err)
+	}
 	found := mustRead(t, clientOf(t, s.Settings())).Found.Rules
 	if len(found) != 1 || !found[0].Same(rule.QueryRule) || found[0].Text != search {
 		t.Errorf("a colleague finds %v, want %v with its statement", found, rule.QueryRule)
