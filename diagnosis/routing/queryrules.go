@@ -89,7 +89,7 @@ func findEditsAside(f *front) []model.Finding {
 		if b := &f.Balancers[i]; b.Found.EditsAside {
 			return []model.Finding{{
 				Action: clue.RemoveQueryRule, Nodes: []string{f.Nodes[0].ID},
-				Title:    "A galeratop was interrupted in " + b.Name + ": pending edits are still set aside",
+				Title:    "Pending edits in " + b.Name + " are still set aside: a galeratop was interrupted",
 				Why:      "Rules or variables that somebody has changed, and not yet loaded, are missing from their tables.",
 				Do:       []string{"Have galeratop put them back. They are in the tables galeratop_pending_*."},
 				Evidence: []model.Evidence{rule.Reported(f.Nodes[0], "is in the cluster behind", b.Name)},

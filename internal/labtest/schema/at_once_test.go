@@ -122,7 +122,7 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *testing.T) {
 	c := scene.PatientCluster(t)
 	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
-		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
+		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT, d INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_1000",
 		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)")
 	scene.Checksums(t, c, "shop.orders")
@@ -146,13 +146,17 @@ func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *te
 	t.Log("an older transaction that has written keeps the index ignored")
 	_, err = old.ExecContext(t.Context(), "INSERT INTO shop.carts VALUES (1, 0)")
 	actiontest.Must(t, err)
-	both := inprocess.Alter{Statement: "CREATE INDEX by_both ON shop.orders (b, c)"}
-	_ = alterLab(t, c, actiontest.TempAudit(t), "", both, &program.Typist{Answers: []string{"shop", "q", "q"}})
-	if ignored := nodesWith(t, c, "shop.orders", "IGNORED"); ignored != "db1 db2 db3" {
-		t.Errorf("the index is ignored on %q, want on all nodes", ignored)
+	var ignoredMeanwhile string
+	var committed sync.WaitGroup
+	committed.Go(func() {
+		time.Sleep(20 * time.Second) // longer than a reader is waited for
+		ignoredMeanwhile = nodesWith(t, c, "shop.orders", "IGNORED")
+		_ = old.Commit()
+	})
+	wantInUse("d", "shop")
+	if committed.Wait(); ignoredMeanwhile != "db1 db2 db3" {
+		t.Errorf("the index was ignored on %q, want on all nodes", ignoredMeanwhile)
 	}
-	actiontest.Must(t, old.Commit())
-	scene.Exec(t, c.Node(1), "DROP INDEX by_both ON shop.orders")
 
 	t.Log("the same statement finishes an interrupted change, by either way")
 	for column, answers := range map[string][]string{"b": {"shop"}, "c": {"node-by-node", "shop"}} {

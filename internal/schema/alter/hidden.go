@@ -24,6 +24,8 @@ const CodeStillHidden = "index-still-hidden"
 const (
 	// snapshotWait is how long the older transactions get to end.
 	snapshotWait = 10 * time.Second
+	// writersWait is for those that have written. In an overload, each takes many seconds.
+	writersWait = 2 * time.Minute
 	// snapshotPoll leaves InnoDB the pause after which it lists its transactions anew.
 	snapshotPoll = 500 * time.Millisecond
 )
@@ -46,7 +48,7 @@ func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
 	}
 	wait := phrase.Span(snapshotWait)
 	p.Effects = append(p.Effects, "The index is ignored until the older transactions have ended, for up to "+wait+".")
-	p.Effects = append(p.Effects, "If one of them has written and lasts longer, the index stays ignored.")
+	p.Effects = append(p.Effects, "Those that have written get "+phrase.Span(writersWait)+", or the index stays ignored.")
 }
 
 // buildAndReveal runs whichever of the two statements is still needed.
@@ -100,8 +102,7 @@ func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run) error {
 		return err
 	}
 	// A forgotten reader must not keep the index from an overloaded cluster. It has no half that it could commit.
-	time.Sleep(snapshotPoll)
-	return checkAll(func(written int64) bool { return written > 0 })
+	return retry(r, writersWait, func() error { return checkAll(func(written int64) bool { return written > 0 }) })
 }
 
 var errCancelled = errors.New("the action was cancelled")
