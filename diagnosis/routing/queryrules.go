@@ -90,7 +90,7 @@ func findEditsAside(f *front) []model.Finding {
 			return []model.Finding{{
 				Action: clue.RemoveQueryRule, Nodes: []string{f.Nodes[0].ID},
 				Title:    "Pending edits in " + b.Name + " are still set aside: a galeratop was interrupted",
-				Why:      "Rules or variables that somebody has changed, and not yet loaded, are missing from their tables.",
+				Why:      "Rows that somebody has changed, and not yet loaded, are missing from their tables.",
 				Do:       []string{"Have galeratop put them back. They are in the tables galeratop_pending_*."},
 				Evidence: []model.Evidence{rule.Reported(f.Nodes[0], "is in the cluster behind", b.Name)},
 			}}

@@ -34,6 +34,15 @@ var (
 	variables = module{"LOAD MYSQL VARIABLES TO RUNTIME", []editedTable{
 		{"global_variables", "variable_name", "variable_name LIKE 'mysql-%'"},
 	}}
+	// hostgroupTables are loaded with the servers. Older releases lack some.
+	hostgroupTables = []editedTable{
+		{"mysql_galera_hostgroups", "writer_hostgroup", "1"},
+		{"mysql_replication_hostgroups", "writer_hostgroup", "1"},
+		{"mysql_group_replication_hostgroups", "writer_hostgroup", "1"},
+		{"mysql_aws_aurora_hostgroups", "writer_hostgroup", "1"},
+		{"mysql_hostgroup_attributes", "hostgroup_id", "1"},
+		{"mysql_servers_ssl_params", "hostname, port, username", "1"},
+	}
 )
 
 // The table with the edited rows is made last and dropped first, so it is the sign that both exist.
@@ -72,6 +81,24 @@ func (p *proxySQL) loadAlone(ctx context.Context, m module, change string) error
 	return cmp.Or(err, p.putBackEdits(ctx))
 }
 
+// loadServersAlone loads mysql_servers, and no edit of the other tables that go with it.
+func (p *proxySQL) loadServersAlone(ctx context.Context) error {
+	if err := p.putBackEdits(ctx); err != nil {
+		return err
+	}
+	var statements []string
+	err := p.each(ctx, "SELECT name FROM sqlite_master", 1, func(r ask.Row) {
+		if at := slices.IndexFunc(hostgroupTables, func(t editedTable) bool { return t.name == r.Raw(0) }); at >= 0 {
+			statements = append(statements, hostgroupTables[at].setAside()...)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	err = p.execAll(ctx, append(statements, loadServers)...)
+	return cmp.Or(err, p.putBackEdits(ctx))
+}
+
 func (p *proxySQL) readSetAside(ctx context.Context) (tables []string, err error) {
 	err = p.each(ctx, "SELECT name FROM "+setAsideTables, 1, func(r ask.Row) {
 		tables = append(tables, strings.TrimPrefix(r.Text(0, maxName), editedPrefix))
@@ -85,7 +112,7 @@ func (p *proxySQL) putBackEdits(ctx context.Context) error {
 		return err
 	}
 	var statements []string
-	for _, t := range slices.Concat(queryRules.tables, variables.tables) {
+	for _, t := range slices.Concat(queryRules.tables, variables.tables, hostgroupTables) {
 		if slices.Contains(aside, t.name) {
 			statements = append(statements, t.putBack()...)
 		}

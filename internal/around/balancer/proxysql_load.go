@@ -177,7 +177,7 @@ func (p *proxySQL) loadInPlaceOf(ctx context.Context, own []serverRow, c *proxyC
 	if err := p.rewrite(ctx, changed, arranged.rows()); err != nil {
 		return err
 	}
-	return p.session.Exec(ctx, loadServers)
+	return p.loadServersAlone(ctx)
 }
 
 // makeLoadable undoes what the runtime table does to statuses. It leaves out OFFLINE_HARD, and calls SHUNNED what ProxySQL

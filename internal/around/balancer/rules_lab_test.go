@@ -114,6 +114,7 @@ func TestQueryRulesOnARealProxySQL(t *testing.T) {
 		"pending edits stay pending":               leavesEdits,
 		"a removal can be cut at any statement":    survivesCuts,
 		"transactions that can move get no rule":   needsPersistence,
+		"a drain loads no edit of the hostgroups":  drainsBesideEdits,
 		"without digests it would match all":       needsDigests,
 		"the peers of a cluster take it over":      reachesPeers,
 		"only sessions that are unused are closed": endsUnused,
@@ -238,6 +239,18 @@ var pendingEdits = []string{
 	"SET mysql-max_connections = 77",
 }
 
+func drainsBesideEdits(t *testing.T, n *cluster.Node) {
+	s := startRuleSite(t, n)
+	s.Admin(t, "INSERT INTO mysql_replication_hostgroups (writer_hostgroup, reader_hostgroup) VALUES (30, 31)")
+	for _, step := range []balancer.Change{balancer.Drain, balancer.Return} {
+		change(t, s.client, step, n.Address)
+		pending, loaded := s.Rows("mysql_replication_hostgroups"), s.Rows("runtime_mysql_replication_hostgroups")
+		if len(pending) != 1 || len(loaded) != 0 {
+			t.Errorf("%d rows are in memory and %d are loaded, want the edit still pending", len(pending), len(loaded))
+		}
+	}
+}
+
 // cutting is a connection that is lost at a write.
 type cutting struct {
 	net.Conn
@@ -332,10 +345,12 @@ func reachesPeers(t *testing.T, n *cluster.Node) {
 			}
 		}
 	}
-	time.Sleep(2 * time.Second) // peers compare the second in which the rules were loaded
+	const nextEpoch = 2 * time.Second // peers compare the second in which they have loaded something
+	time.Sleep(nextEpoch)
 	cluster.Must(t, s.client.AddRule(t.Context(), rule))
 	awaitSaved(2)
 	cluster.Must(t, peer.client.AddRule(t.Context(), rule))
+	time.Sleep(nextEpoch)
 	cluster.Must(t, s.client.RemoveRule(t.Context(), rule.QueryRule))
 	awaitSaved(0)
 	for end := time.Now().Add(time.Minute); peer.wait() != "10000"; time.Sleep(200 * time.Millisecond) {
