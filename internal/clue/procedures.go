@@ -9,6 +9,8 @@ type Procedures struct {
 	// Bodies has, with single spaces, the text of a schema's procedures and of the functions that they use. It lacks a
 	// schema that was not read. Functions has the text of its other functions.
 	Bodies, Functions map[string]string
+	// Unread is true if the routines of some schema could not be read.
+	Unread bool
 	// Traced is true if performance_schema records statements. Nested then has the normal forms of those in a CALL.
 	Traced bool
 	Nested []string

@@ -82,7 +82,7 @@ func TestTheSignsOfACallHoldOnARealServer(t *testing.T) {
 		{"dba", "CALL app.constant()", "", culprit.SignBody},
 		{"blind", "CALL app.constant()", "", culprit.SignRate},
 		{"blind", "CALL app.definer()", "", culprit.SignDefiner},
-		{"blind", body("plain"), "", culprit.NoSign},
+		{"blind", body("plain"), "", culprit.SignUnread},
 		{"dba", body("plain"), "CALL app.constant()", culprit.NoSign},
 		{"dba", "SELECT app.pause() FROM app.t", "CALL app.constant()", culprit.NoSign},
 	} {

@@ -26,6 +26,7 @@ const (
 	SignBody     Sign = "a stored procedure has this very statement"
 	SignDefiner  Sign = "the server shows the definer of a routine in place of the client"
 	SignRate     Sign = "CALLs begin as often as its copies do"
+	SignUnread   Sign = "the server runs CALLs, and mysql.proc cannot be read"
 )
 
 // Calls finds the signs among the threads of one server. The process list shows only the innermost statement.
@@ -82,12 +83,21 @@ func (c *Calls) Sign(p *model.Process) Sign {
 		return SignNested
 	case hasStatement(c.known.Bodies[p.DB], p.Query):
 		return SignBody
+	}
+	return c.indirectSign(p)
+}
+
+// indirectSign is for a statement that no routine is known to have.
+func (c *Calls) indirectSign(p *model.Process) Sign {
+	switch {
 	case HasStaticBodies(c.known, p.DB):
 		return NoSign
 	case showsDefiner(p):
 		return SignDefiner
 	case c.beginsWithCalls(p):
 		return SignRate
+	case c.known.Unread && !c.known.Traced && p.DB != "": // a procedure runs in its own schema
+		return SignUnread
 	}
 	return NoSign
 }

@@ -37,6 +37,7 @@ func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *
 		} else if !errors.Is(err, errUnread) && ask.Broken(err) {
 			return nil, err
 		}
+		known.Unread = known.Unread || err != nil
 	}
 	if err := readNested(ctx, s, known); ask.Broken(err) {
 		return nil, err
