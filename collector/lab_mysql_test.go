@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"regexp"
@@ -40,6 +41,7 @@ func TestMySQLServers(t *testing.T) {
 		{"a replica, found from its own address", mysqlFollows},
 		{"its threads are no clients, whoever started them", mysqlLinkThreads},
 		{"who holds up whom", mysqlLocks},
+		{"and that without a list of all row locks", mysqlSparesLocks},
 		{"a statement's plan and what statements cost", mysqlStatements},
 		{"a broken link is named with its cause", mysqlBreaks},
 		{"a replica that falls behind, and catches up", mysqlLags},
@@ -83,7 +85,7 @@ func mysqlAnswersAsPXC(t *testing.T, p *mysqlPair) {
 	for _, sql := range all {
 		switch err := s.Each(ctx, sql, 0, func(ask.Row) {}); {
 		case err == nil:
-		case onlyOnPXC.MatchString(err.Error()):
+		case onlyOnPXC.MatchString(err.Error()), errors.Is(err, ask.ErrNoForm): // or withheld for a defect of PXC
 			t.Log(err)
 		default:
 			t.Errorf("%v\n%s", err, sql)
@@ -158,6 +160,28 @@ func mysqlLocks(t *testing.T, p *mysqlPair) {
 	for _, c := range []*lockClient{row, change, reader, holder} {
 		c.end()
 	}
+}
+
+// mysqlSparesLocks has the server log who reads data_locks. While it fills that table, nobody gets a row lock.
+func mysqlSparesLocks(t *testing.T, p *mysqlPair) {
+	ctx := timeoutContext(t, time.Minute)
+	must(t, p.source.Exec(ctx, "SET GLOBAL log_output = 'TABLE'", "SET GLOBAL general_log = ON"))
+	holder := connectTo(ctx, t, p.source, "USE shop", "BEGIN", "UPDATE t SET v = 2")
+	waiter := connectTo(ctx, t, p.source, "USE shop").runs(ctx, "UPDATE t SET v = 3 WHERE id = 1")
+	w := watch(t, p.options)
+	w.expectLockTree(fmt.Sprintf("%d[%d(row shop.t (PRIMARY))]", holder.id, waiter.id))
+	must(t, p.source.Exec(ctx, "SET GLOBAL general_log = OFF"))
+	var all, lists int
+	const count = "SELECT COUNT(*), SUM(argument LIKE '%.data_locks%') FROM mysql.general_log"
+	must(t, p.source.DB().QueryRowContext(ctx, count).Scan(&all, &lists))
+	if lists != 0 {
+		t.Errorf("%d of %d statements read data_locks, want none", lists, all)
+	}
+	for _, c := range []*lockClient{waiter, holder} {
+		must(t, p.source.Exec(ctx, fmt.Sprint("KILL ", c.id)))
+		c.end()
+	}
+	w.nobodyWaits()
 }
 
 func mysqlStatements(t *testing.T, p *mysqlPair) {

@@ -3,6 +3,7 @@ package ask
 import (
 	"context"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/innodb"
@@ -56,6 +57,32 @@ func (s *Session) waitsFromEngine(ctx context.Context, sample *model.Sample) err
 	locks := sample.Slow.Locks
 	locks.Waits = s.engine.Waits(sample)
 	locks.Left = s.engine.left(sample, len(locks.Waits))
+	return nil
+}
+
+// nameWaitedLocks adds the table, the index and the mode to the pairs of rowWaits. Without InnoDB's status, the pairs
+// still tell who blocks whom.
+func (s *Session) nameWaitedLocks(ctx context.Context, sample *model.Sample) error {
+	waits := sample.Slow.Locks.Waits
+	if len(waits) == 0 || waits[0].Object != "" {
+		return nil
+	}
+	switch err := s.readEngine(ctx); {
+	case Broken(err):
+		return err
+	case err != nil:
+		return nil
+	}
+	requests := map[uint64]*innodb.Wait{}
+	for i := range s.engine.Transactions {
+		requests[s.engine.Transactions[i].Thread] = s.engine.Transactions[i].Wait
+	}
+	for i := range waits {
+		if request := requests[waits[i].Waiter]; request != nil {
+			waits[i].Object = request.Object()
+			waits[i].Mode, _, _ = strings.Cut(request.Mode, " ")
+		}
+	}
 	return nil
 }
 

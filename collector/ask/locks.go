@@ -22,6 +22,7 @@ var Locks = &Statement{
 	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: maxLocks, When: threads.ShowsWaits, Urgent: load.ShowsStall, Expensive: true},
 	Start:   func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
 	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks, tableHandles, flushers},
+	Then:    (*Session).nameWaitedLocks,
 	Done:    markLocksTruncated,
 
 	instead: (*Session).waitsFromEngine,
@@ -57,26 +58,23 @@ const rowLockSQL = `SELECT t.trx_mysql_thread_id, l.lock_id, t.trx_requested_loc
  FROM information_schema.INNODB_LOCKS l JOIN information_schema.INNODB_TRX t ON t.trx_id = l.lock_trx_id
  WHERE t.trx_mysql_thread_id <> 0 ORDER BY t.trx_state DESC, t.trx_wait_started LIMIT %d`
 
-// rowWaits lists waiter and blocker pairs on MySQL 8.
+// rowWaits lists waiter and blocker pairs on MySQL 8. It avoids data_locks, which has a row for every row lock that
+// anybody holds: while the server fills it with millions, all writers stand for seconds.
 var rowWaits = &Statement{
 	Name: "row waits", Grant: "SELECT ON performance_schema.*",
 	Forms: []Form{{
 		Flavours: MySQLFamily, Since: 80000, PerfS: true,
-		SQL: `SELECT w.PROCESSLIST_ID AS WAITER, b.PROCESSLIST_ID AS BLOCKER, l.OBJECT_SCHEMA, l.OBJECT_NAME, l.INDEX_NAME, l.LOCK_MODE, TIMESTAMPDIFF(SECOND, t.trx_wait_started, NOW()) AS WAITED
- FROM performance_schema.data_lock_waits d JOIN performance_schema.data_locks l ON l.ENGINE_LOCK_ID = d.REQUESTING_ENGINE_LOCK_ID
+		SQL: `SELECT w.PROCESSLIST_ID AS WAITER, b.PROCESSLIST_ID AS BLOCKER,
+ TIMESTAMPDIFF(SECOND, t.trx_wait_started, NOW()) AS WAITED
+ FROM performance_schema.data_lock_waits d
  JOIN performance_schema.threads w ON w.THREAD_ID = d.REQUESTING_THREAD_ID
  JOIN performance_schema.threads b ON b.THREAD_ID = d.BLOCKING_THREAD_ID
  JOIN information_schema.INNODB_TRX t ON t.trx_id = d.REQUESTING_ENGINE_TRANSACTION_ID LIMIT %d`,
-		Columns: []string{"WAITER", "BLOCKER", "OBJECT_SCHEMA", "OBJECT_NAME", "INDEX_NAME", "LOCK_MODE", "WAITED"},
+		Columns: []string{"WAITER", "BLOCKER", "WAITED"},
 	}},
 	Row: func(s *model.Sample, r Row) {
-		object := tableName(r, 2)
-		if index := r.Text(4, 128); index != "" {
-			object += " (" + index + ")"
-		}
 		s.Slow.Locks.Waits = append(s.Slow.Locks.Waits, model.LockWait{
-			Waiter: thread(r, 0), Blocker: thread(r, 1), Kind: model.LockRow, Object: object, Mode: r.Text(5, 64),
-			Age: max(r.Duration(6, time.Second), 0),
+			Waiter: thread(r, 0), Blocker: thread(r, 1), Kind: model.LockRow, Age: max(r.Duration(2, time.Second), 0),
 		})
 	},
 	Refused: func(s *model.Sample, err error) {

@@ -61,9 +61,6 @@ var rowLockColumns = []column{
 	}),
 	of("WAITER", func(l group.Lock) value { return intValue(l.T.ID) }),
 	of("BLOCKER", func(l group.Lock) value { return intValue(l.Holder.ID) }),
-	of("OBJECT_SCHEMA", func(l group.Lock) value { return textValue(l.Schema) }),
-	of("OBJECT_NAME", func(l group.Lock) value { return textValue(l.Table) }),
-	constant("INDEX_NAME", textValue("PRIMARY")),
 }
 
 func lockStatus(asked string) func(group.Lock) value {

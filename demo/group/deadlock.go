@@ -47,8 +47,18 @@ func (n *Node) InnoDBStatus() string {
 			continue
 		}
 		fmt.Fprintf(&b, "---TRANSACTION %d, ACTIVE %.0f sec\n", t.ID, (e.Now - t.Opened).Seconds())
+		holder, schema, table := t.RowHolder()
+		waits := holder != nil && e.Profile.Flavour != MariaDB // MySQL 8 is asked here what a thread waits for
+		if waits {
+			b.WriteString("LOCK WAIT ")
+		}
 		fmt.Fprintf(&b, "2 lock struct(s), heap size 1128, %d row lock(s), undo log entries %d\n", t.Locked, t.Modified)
 		fmt.Fprintf(&b, "MySQL thread id %d, OS thread handle 139897219, query id %d\n", t.ID, t.Query)
+		if waits {
+			fmt.Fprintf(&b, "------- TRX HAS BEEN WAITING %.0f SEC FOR THIS LOCK TO BE GRANTED:\n"+
+				"RECORD LOCKS space id 46 page no 912 n bits 320 index PRIMARY of table `%s`.`%s` trx id %d "+
+				"lock_mode X locks rec but not gap waiting\n", (e.Now - t.Since).Seconds(), schema, table, t.ID)
+		}
 	}
 	return b.String() + "--------\nFILE I/O\n--------\n"
 }

@@ -41,10 +41,7 @@ func (s *Status) Waits(sample *model.Sample) (all []model.LockWait) {
 		} else if i < maxQueues {
 			w = e.eliminate(head)
 		}
-		w.Kind, w.Object = model.LockRow, head.Table
-		if head.Index != "" {
-			w.Object += " (" + head.Index + ")"
-		}
+		w.Kind, w.Object = model.LockRow, head.Object()
 		for _, t := range queue {
 			w.Waiter, w.Age = t.Thread, t.Wait.Age
 			w.Mode, _, _ = strings.Cut(t.Wait.Mode, " ")
@@ -52,6 +49,14 @@ func (s *Status) Waits(sample *model.Sample) (all []model.LockWait) {
 		}
 	}
 	return all
+}
+
+// Object returns the table and the index, as model.LockWait has them.
+func (l *Lock) Object() string {
+	if l.Index == "" {
+		return l.Table
+	}
+	return l.Table + " (" + l.Index + ")"
 }
 
 // evidence is what is known of the threads that may hold a row.
