@@ -26,6 +26,9 @@ func (s *Session) query(ctx context.Context, sql string, most int, head func([]s
 	if defect := hazard.Of(&s.Server, sql); defect != nil {
 		return fmt.Errorf("%w (%s)", errHazard, defect.Ticket)
 	}
+	if listsLinks(sql) {
+		return s.listLinks(ctx, func() error { return s.send(ctx, sql, most, head, row) })
+	}
 	growth, _ := cost.Of(sql)
 	if growth == cost.Fixed {
 		return s.send(ctx, sql, most, head, row)
@@ -70,7 +73,7 @@ func (s *Session) refuseIfRunning(ctx context.Context, key sentTo) error {
 	case err != nil:
 		return err
 	case running:
-		return fmt.Errorf("%w: it still works on the last such statement", cost.ErrRefused)
+		return fmt.Errorf("%w: it still works on an earlier statement of ours", cost.ErrRefused)
 	}
 	abandoned.Delete(key)
 	return nil

@@ -146,7 +146,11 @@ func (s *Session) Exec(ctx context.Context, sql string) error {
 	if s.pooled != nil && !threads.Begins(sql, stateless) {
 		s.pooled.SetPrivate(true)
 	}
-	return s.use(ctx, func(w *wire) error { return w.exec(ctx, sql) })
+	send := func(w *wire) error { return w.exec(ctx, sql) }
+	if strings.HasPrefix(sql, stopVerb) {
+		return s.stopLinks(ctx, send)
+	}
+	return s.use(ctx, send)
 }
 
 // noteConnections tells the pool how full the server is, right after its status was read.
