@@ -122,7 +122,9 @@ func (d *Doctor) server(ctx context.Context, snapshot *model.Snapshot, n *model.
 	s.account = quoteAccount(user)
 	login := Check{ID: "login", Status: OK, Text: "login as " + s.account + " to " + s.Server.Version}
 	first, privileges := []Check{login, d.encryption(ctx, s, n.Address)}, s.withDenied(s.privileges(ctx), snapshot, n)
-	return slices.Concat(first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)}, otherGaps(snapshot, n))
+	return slices.Concat(
+		first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)}, otherGaps(snapshot, n), defects(&s.Server),
+	)
 }
 
 func noLogin(f *model.Failure) Check {

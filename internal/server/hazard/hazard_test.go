@@ -50,4 +50,9 @@ func TestTheManualListsEachDefect(t *testing.T) {
 			t.Errorf("trust.md lacks %s", d.Ticket)
 		}
 	}
+	for _, r := range remaining {
+		if !strings.Contains(string(manual), "| "+r.Ticket+" ") {
+			t.Errorf("trust.md lacks %s", r.Ticket)
+		}
+	}
 }
