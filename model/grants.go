@@ -8,6 +8,6 @@ type Grants struct {
 	Roles   []string        // those of MariaDB whose privileges are in Global, quoted
 	// Partial means that a role may add privileges that are not in Global.
 	Partial bool
-	// Plugins means that the account may install a plugin.
+	// Plugins means that the account may install a plugin on this node alone.
 	Plugins bool
 }

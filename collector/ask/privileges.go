@@ -32,6 +32,13 @@ var grants = &Statement{
 	Forms:   []Form{{SQL: "SHOW GRANTS", Columns: []string{"Grants"}}},
 	Start:   func(s *model.Sample) { s.Slow.Grants = &model.Grants{Global: Privileges{}} },
 	Row:     addGrant,
+	Done:    requireSuperForPlugins,
+}
+
+// requireSuperForPlugins allows for wsrep_on=OFF, which keeps a plugin to one node and takes SUPER.
+func requireSuperForPlugins(s *model.Sample) {
+	g := s.Slow.Grants
+	g.Plugins = g.Plugins && (g.Partial || Privileges(g.Global).Has("SUPER"))
 }
 
 // addGrant reads a row of SHOW GRANTS. The rows show the roles that this session got when it logged in, but an action

@@ -32,3 +32,16 @@ func TestGrantsAreReadWithTheirRoles(t *testing.T) {
 		}
 	}
 }
+
+func TestAPluginForOneNodeTakesSuperToo(t *testing.T) {
+	for global, want := range map[string]bool{"PROCESS": false, "SUPER": true, "ALL PRIVILEGES": true} {
+		var s model.Sample
+		grants.Start(&s)
+		grants.Row(&s, Row{"GRANT " + global + " ON *.* TO `ops`@`%`"})
+		grants.Row(&s, Row{"GRANT INSERT ON `mysql`.`plugin` TO `ops`@`%`"})
+		grants.Done(&s)
+		if got := s.Slow.Grants.Plugins; got != want {
+			t.Errorf("with %s, Plugins is %v, want %v", global, got, want)
+		}
+	}
+}

@@ -24,9 +24,11 @@ const Unevict = "unevict"
 // ListLocks is the action that loads MariaDB's plugin metadata_lock_info on one node.
 const ListLocks = "list-locks"
 
-// ListLocksSQL is for one session. It also works while a schema change holds up all others.
+// ListLocksSQL is for one session. It also works while a schema change holds up all others. Only max_statement_time
+// ends its wait for a global read lock or for mysql.plugin, and only lock_wait_timeout that for a backup's lock.
 var ListLocksSQL = []string{
-	"SET SESSION wsrep_on = OFF", "SET SESSION lock_wait_timeout = 2", "INSTALL SONAME 'metadata_lock_info'",
+	"SET SESSION wsrep_on = OFF", "SET SESSION lock_wait_timeout = 2, max_statement_time = 2",
+	"INSTALL SONAME 'metadata_lock_info'",
 }
 
 // Rollback is a transaction that is being undone. Its JSON form is stored.

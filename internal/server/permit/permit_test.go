@@ -35,6 +35,7 @@ func TestWhatAStatementNeedsDependsOnTheServer(t *testing.T) {
 		{mariaDB(101100), "SUPER", "SHUTDOWN", "SHUTDOWN"},
 		{mariaDB(110800), "SUPER", "SET GLOBAL wsrep_x = 'a; SHUTDOWN'", ""},
 		{mariaDB(110800), "REPLICATION SLAVE ADMIN", "STOP SLAVE 'a'; RESET SLAVE 'a' ALL", "RELOAD"},
+		{mariaDB(101100), "INSERT", "SET SESSION wsrep_on = OFF", "SUPER"},
 		{pxc57, "PROCESS", "START SLAVE", "SUPER"},
 		{pxc8, "SUPER", "KILL QUERY 7", ""},
 		{pxc8, "CONNECTION_ADMIN", "SET GLOBAL max_connections = 9", "SYSTEM_VARIABLES_ADMIN"},

@@ -20,6 +20,7 @@ var kinds = []struct {
 		mySQL: "SESSION_VARIABLES_ADMIN", leftSuper: 110000, also: []string{"SYSTEM_VARIABLES_ADMIN", "REPLICATION_APPLIER"},
 	}}},
 	{[]string{"SET SESSION sql_log_bin "}, []Need{SkipBinlog}},
+	{[]string{"SET SESSION wsrep_on "}, []Need{Super}},
 	{[]string{"SET SESSION wsrep_dirty_reads ", "SET default_master_connection ", "BEGIN", "COMMIT", "END"}, nil},
 	{[]string{"SET SESSION lock_wait_timeout "}, nil},
 

@@ -18,7 +18,8 @@ var (
 
 const (
 	local = "SET SESSION wsrep_on = OFF"
-	brief = "SET SESSION lock_wait_timeout = 3" // a backup's lock holds up both
+	// The first limit ends a wait for a backup's lock, the second one for a global read lock or for Table.
+	brief = "SET SESSION lock_wait_timeout = 3, max_statement_time = 3"
 
 	// Action is the ID of the trace.
 	Action = "trace"
