@@ -172,6 +172,22 @@ func TestAChangedStatementIsFoundByDigests(t *testing.T) {
 	checkTitle(t, "saturating", &s.Findings[0], "db2 orders")
 }
 
+func TestASlowerStatementStaysReportedWhenItsDigestHasGotUsedToIt(t *testing.T) {
+	const ms, day = time.Millisecond, 24 * time.Hour
+	usual := history{day, ms, ms, 1, 1}
+	learns := func(second int, a, b, c *model.Node) {
+		scan := history{day, ms, 400 * ms, 1, 1e6}
+		if second >= 15 {
+			scan = history{day, 400 * ms, 400 * ms, 1e6, 1e6}
+		}
+		digesting(scan, usual, 1)(second, a, b, c)
+	}
+	s := diagnosed(Rules(), 120, together(scanning(4, "Sending data"), learns))
+	if got := ids(s); got != "warning statement-changed" {
+		t.Errorf("want the warning statement-changed, got %q", got)
+	}
+}
+
 func TestASlowerStatementLeadsToItsIndexOnANodeThatIsNotSaturated(t *testing.T) {
 	const ms, day = time.Millisecond, 24 * time.Hour
 	lostIndex := digesting(history{day, ms, 400 * ms, 1, 1e6}, history{day, ms, ms, 1, 1}, 1)

@@ -89,6 +89,37 @@ func inserting(inserts, rows, rollbacks int64) change {
 	})
 }
 
+// upserting adds 20 INSERTs a second that fail, beside the UPDATEs that follow them.
+func upserting(second int, a, b, c *model.Node) {
+	inserting(20, 20, 20)(second, a, b, c)
+	for _, counter := range []model.Counter{model.CountStatements, model.CountCommands, model.CountWrites} {
+		b.Sample.Counts.Of[counter] += 20
+	}
+}
+
+func TestASymptomThatLastsDoesNotBecomeAHabit(t *testing.T) {
+	cutting := counting(1, counted{model.CountLogins: 3, model.CountCut: 3})
+	for id, fault := range map[string]change{"statements-fail": upserting, "connections-cut": cutting} {
+		s := diagnosed(Rules(), 60, together(fault, func(second int, a, b, c *model.Node) {
+			lasted(int64(60*second))(second, a, b, c)
+		}))
+		if f := findingOf(s, id); f == nil || f.Level != model.LevelWarning {
+			t.Errorf("want the warning %s, got %q", id, ids(s))
+		}
+	}
+}
+
+func TestAHabitStaysOneOnAServerThatHasJustGotItsClients(t *testing.T) {
+	s := diagnosed(Rules(), 40, together(upserting, func(second int, a, b, c *model.Node) {
+		if second < 20 {
+			lasted(3600)(second, a, b, c)
+		}
+	}))
+	if got := ids(s); got != "notice statements-fail" {
+		t.Errorf("want only a notice, got %q", got)
+	}
+}
+
 func habitCases() []ruleCase {
 	const id = "statements-fail"
 	xa := func(_ int, _, b, _ *model.Node) { b.Sample.Counts.XAStarts = 3 }
@@ -100,8 +131,12 @@ func habitCases() []ruleCase {
 		}
 	}
 	return []ruleCase{
-		{rule: id, name: "duplicates as ever", facts: "db2", level: model.LevelNotice, bad: together(inserting(20, 20, 20), lasted(3600))},
-		{rule: id, name: "duplicates of late", facts: "db2", bad: together(inserting(20, 20, 20), lasted(900))},
+		{
+			rule: id, name: "duplicates as ever", facts: "db2", level: model.LevelNotice,
+			bad: together(upserting, lasted(3600)),
+		},
+		{rule: id, name: "duplicates of late", facts: "db2", bad: together(upserting, lasted(900))},
+		{rule: id, name: "half, as ever", facts: "db2", bad: together(inserting(60, 60, 30), lasted(3600))},
 		{rule: id, name: "most writes, as ever", facts: "db2", bad: together(inserting(90, 90, 90), lasted(3600))},
 		{rule: id, name: "before their row, as ever", facts: "db2", bad: together(inserting(20, 0, 20), lasted(3600))},
 		{rule: id, name: "a missing table", facts: "db2 9", bad: inserting(9, 0, 0), near: together(inserting(9, 0, 0), waiting)},

@@ -47,7 +47,7 @@ var Rules = rule.Table([]rule.Rule{
 	pileRule,
 	backupRule,
 	{
-		ID: "statement-changed", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 5,
+		ID: changedStatementID, Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 5,
 		Source: "LibertyBans#136; magento2#36667", Find: changedStatement,
 		Label: "slow statement",
 	},

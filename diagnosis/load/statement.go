@@ -29,6 +29,8 @@ const (
 	nodesCompared   = 3  // the busiest are searched, and as many others asked whether they know a statement
 )
 
+const changedStatementID = "statement-changed"
+
 // How long digests that showed nothing are left alone.
 const askAgain, askAgainSoon = 5 * time.Minute, time.Minute
 
@@ -52,11 +54,33 @@ func changedStatement(v *rule.View) []model.Finding {
 		if found == nil {
 			found = shiftByPast(v, &top)
 		}
+		if kept := keptShift(v, &top); kept != nil && (found == nil || found.level < kept.level) {
+			found = kept
+		}
 		if found != nil {
-			return []model.Finding{found.finding(v, n, &top, busy)}
+			f := found.finding(v, n, &top, busy)
+			if f.Level >= model.LevelWarning && keptShift(v, &top) == nil {
+				found.keep(v, &top)
+			}
+			return []model.Finding{f}
 		}
 	}
 	return nil
+}
+
+func (s *shift) keep(v *rule.View, top *rule.StatementLoad) {
+	v.Past.Shift = rule.Shift{
+		Form: top.Form, Threads: top.Threads, Subject: s.subject, Level: s.level, Since: s.since, Evidence: s.evidence,
+	}
+}
+
+// keptShift returns what began the finding, for as long as the statement occupies half as many clients as it did then.
+func keptShift(v *rule.View, top *rule.StatementLoad) *shift {
+	kept := &v.Past.Shift
+	if !v.Active(changedStatementID) || !rule.SameForm(kept.Form, top.Form) || top.Threads < kept.Threads/2 {
+		return nil
+	}
+	return &shift{subject: kept.Subject, level: kept.Level, since: kept.Since, evidence: kept.Evidence}
 }
 
 // onlyFrequent reports whether a cheap statement saturates a node by the number of its calls, which saturated reports.

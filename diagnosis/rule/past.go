@@ -24,9 +24,12 @@ type Past struct {
 	Writes      writes
 	Large       largeWrites
 	Usual       Usual
-	Spells      Spells
-	Idle        Idleness
-	Holdups     holdup.Memory
+	Shift       Shift
+	// Failures and Cuts are the baselines of failed writes and of broken connections.
+	Failures, Cuts Baseline
+	Spells         Spells
+	Idle           Idleness
+	Holdups        holdup.Memory
 }
 
 // NodePast is what is remembered of one node.
@@ -96,6 +99,8 @@ func (p *Past) Add(s *model.Snapshot) {
 	p.Writes.update(s)
 	p.Large.update(s)
 	p.Usual.update(p, s)
+	p.Failures.expire(s.At)
+	p.Cuts.expire(s.At)
 	p.Spells.update(s)
 	p.Idle.update(s)
 	p.updateDrops(s)

@@ -26,12 +26,13 @@ func findCutConnections(v *rule.View) []model.Finding {
 	var rate float64
 	grown := false
 	for _, n := range v.Servers() {
-		isHabit := func(trends) bool { return !hasGrown(n.Sample, total(v, n), cutCount) }
+		isHabit := func(trends) bool { return !exceeds(v, n, &v.Past.Cuts, cutCount) }
 		found := cutConnections.provenOrHabit(v, n, isHabit)
 		if len(found) == 0 {
 			continue
 		}
 		rate += found.rate()
+		noteProven(v, n, &v.Past.Cuts, cutCount)
 		grown = grown || !isHabit(found)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		f.Evidence = append(f.Evidence, rule.Reported(n, "Aborted_clients", model.N(n.Sample.Counts.CutEver).Text()))

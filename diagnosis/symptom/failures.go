@@ -112,6 +112,9 @@ func failsByHabit(v *rule.View, n *model.Node, failed trends) bool {
 	if len(failed) == 0 || slices.Contains(knownFailures, failed[0].measure) {
 		return false
 	}
+	if exceeds(v, n, &v.Past.Failures, unaskedRollbacks) {
+		return false
+	}
 	return habitualFailures(n.Sample, total(v, n)) >= nearlyAll*failed.rate()
 }
 
@@ -211,6 +214,7 @@ func findFailures(v *rule.View) []model.Finding {
 			continue
 		}
 		rate += found.rate()
+		noteProven(v, n, &v.Past.Failures, unaskedRollbacks)
 		habit = habit && !full && failsByHabit(v, n, found)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		digest := mostFailed(&v.Past.Node(n.ID).Counted, model.TallyDigest)

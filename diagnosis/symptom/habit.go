@@ -3,27 +3,42 @@ package symptom
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Some applications always exit without a goodbye, or try an INSERT and go on if the row exists. Counters cannot tell
 // that from a fault. So what a server is used to is a notice with its rate, and only a change is a warning.
 
-// A counter has grown if it exceeds the server's own average by one of these factors.
-const (
-	grownBySecond    = 5 // the load of a day varies less
-	grownByStatement = 3
-)
-
 // habitNamedWithin is long enough after connecting for a trend to be proven.
 const habitNamedWithin = 10 * time.Second
 
-// hasGrown reports whether something happens far more often in a span than it has since the server started.
-func hasGrown(s *model.Sample, c *model.Counts, count func(*model.Counts) int64) bool {
-	now, ever := float64(count(c)), float64(count(&model.Counts{Of: c.Ever}))
-	exceeds := func(factor, perNow, perEver float64) bool { return now*perEver >= factor*ever*perNow }
-	return exceeds(grownBySecond, c.Span.Seconds(), float64(s.Status.Uptime.V)) ||
-		exceeds(grownByStatement, float64(c.Of[model.CountStatements]), float64(c.Ever[model.CountStatements]))
+// averages returns how often something happens in a span, and how often it has since the server started.
+func averages(s *model.Sample, c *model.Counts, count func(*model.Counts) int64) (now, ever rule.Average) {
+	of := func(c *model.Counts, seconds float64) rule.Average {
+		statements := float64(c.Of[model.CountStatements])
+		return rule.Average{Events: float64(count(c)), Seconds: seconds, Statements: statements}
+	}
+	return of(c, c.Span.Seconds()), of(&model.Counts{Of: c.Ever}, float64(s.Status.Uptime.V))
+}
+
+// hasGrown goes by one sample alone, and so only paces the readings. Findings go by exceeds.
+func hasGrown(s *model.Sample, count func(*model.Counts) int64) bool {
+	now, ever := averages(s, s.Counts, count)
+	return now.Exceeds(ever)
+}
+
+// exceeds reports whether something happens on a node far more often than its baseline says.
+func exceeds(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Counts) int64) bool {
+	now, ever := averages(n.Sample, total(v, n), count)
+	return b.IsExceeded(n.ID, now, ever)
+}
+
+// noteProven tells a baseline that a node has its symptom.
+func noteProven(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Counts) int64) {
+	if now, ever := averages(n.Sample, total(v, n), count); now.Events > 0 {
+		b.Note(n.ID, v.At, now, ever)
+	}
 }
 
 func cutCount(c *model.Counts) int64 { return c.Of[model.CountCut] }
@@ -32,22 +47,33 @@ func unaskedRollbacks(c *model.Counts) int64 {
 	return c.Of[model.CountRollbacks] - c.Of[model.CountAskedRollbacks]
 }
 
-// habitualFailures returns how many failures a second may be expected ones: writes that got as far as their row, at the
-// usual rate, of clients that also commit.
+// habitualFailures returns how many failures a second may be expected ones, if their rate is the usual one: writes that
+// got as far as their row, of clients that also commit.
 func habitualFailures(s *model.Sample, c *model.Counts) float64 {
-	const failuresPerCommit = 1.5 // an INSERT that fails is followed by an UPDATE
 	failed := min(unaskedRollbacks(c), c.RowsInserted)
-	if failed <= 0 || mayExceedRowLimit(s, c) || hasGrown(s, c, unaskedRollbacks) {
+	if failed <= 0 || mayExceedRowLimit(s, c) {
 		return 0
 	}
 	succeeded := max(c.Of[model.CountCommits], c.Of[model.CountAskedCommits])
 	if !s.Status.Galera() {
 		succeeded = max(succeeded, c.Of[model.CountWrites]-failed)
 	}
-	if float64(failed) > failuresPerCommit*float64(succeeded) {
+	if float64(failed) > failuresPerCommit(s, c, failed)*float64(succeeded) {
 		return 0
 	}
 	return float64(failed) / c.Span.Seconds()
+}
+
+// failuresPerCommit returns how many failures an average can excuse. It is as old as a fault that has lasted, so many
+// need a sign that the application makes up for them: an INSERT that fails is followed by an UPDATE.
+func failuresPerCommit(s *model.Sample, c *model.Counts, failed int64) float64 {
+	const madeUpFor, dropped = 1.5, 0.45 // the latter is just under every third write
+	otherWrites := ownWrites(s, c) - c.Inserts
+	givesUp := 2*c.Of[model.CountAskedRollbacks] > failed
+	if 10*otherWrites >= 9*failed && !givesUp {
+		return madeUpFor
+	}
+	return dropped
 }
 
 // mayExceedRowLimit reports whether enough rows were changed for most failures to be at wsrep_max_ws_rows.

@@ -114,8 +114,9 @@ var (
 func Suspicious(s *model.Sample) bool {
 	// A habit is read often only until it can be named.
 	settled := s.Counts != nil && s.Counts.At.Sub(s.Server.Connected) > habitNamedWithin
-	fails := failures.showIn(s) && (!settled || knownFailures.showIn(s) || habitualFailures(s, s.Counts) == 0)
-	cuts := cutConnections.showIn(s) && (!settled || hasGrown(s, s.Counts, cutCount))
+	habit := settled && habitualFailures(s, s.Counts) > 0 && !hasGrown(s, unaskedRollbacks)
+	fails := failures.showIn(s) && (!habit || knownFailures.showIn(s))
+	cuts := cutConnections.showIn(s) && (!settled || hasGrown(s, cutCount))
 	return refusedLogins.showIn(s) || KeepsWrites(s) || fails || cuts
 }
 
