@@ -40,7 +40,8 @@ func (t table) compare(other table) int {
 	return cmp.Or(cmp.Compare(t.Schema, other.Schema), cmp.Compare(t.Name, other.Name))
 }
 
-// idScan is how far the search for advanced counters has come. It is stored if one reading does not reach all tables.
+// idScan is how far the search for advanced counters has come. It is stored if one reading does not reach all tables,
+// or has found something: a server that restarts forgets which tables are written.
 type idScan struct {
 	At    time.Time `json:"at"`
 	After table     `json:"after"` // the last one that was looked at
@@ -50,6 +51,7 @@ type idScan struct {
 	seen           int       // in this pass
 	pass, lastPass time.Time // when this one began, and the last whole one
 	limits         []clue.Limit
+	uptime         int64 // of the server, in seconds
 }
 
 // ids finds AUTO_INCREMENT counters that are far advanced. All members and replicas have the same.
@@ -63,8 +65,9 @@ func (c *Site) ids() source.Source {
 			// Another account may see other tables.
 			key := j.Node.Sample.Server.User + "@" + cmp.Or(j.Node.Status().ClusterStateUUID, j.Node.Address)
 			stored := store.load(key, scan)
+			scan.uptime = j.Node.Status().Uptime.V
 			err := c.onServer(ctx, j, func(session *ask.Session) error { return scan.read(ctx, session, j.At) })
-			if stored || scan.lastPass.Before(scan.At) {
+			if stored || len(scan.Near) > 0 || scan.lastPass.Before(scan.At) {
 				store.save(key, *scan)
 			}
 			return err
@@ -97,7 +100,7 @@ func (scan *idScan) read(ctx context.Context, session *ask.Session, now time.Tim
 	}
 	found, end := map[table]clue.Limit{}, time.Now().Add(scanTime)
 	first, next := slices.Concat(scan.Near, inUse), scan.next(open, now)
-	count, err := readCounters(ctx, session, slices.Concat(first, next), end, found)
+	count, err := scan.readCounters(ctx, session, slices.Concat(first, next), end, found)
 	if err != nil {
 		return err
 	}
@@ -170,7 +173,7 @@ func openTables(ctx context.Context, session *ask.Session) (all, inUse []table, 
 }
 
 // readCounters asks for one schema at a time, and returns how many tables it has reached in time.
-func readCounters(
+func (scan *idScan) readCounters(
 	ctx context.Context, session *ask.Session, tables []table, end time.Time, found map[table]clue.Limit,
 ) (count int, err error) {
 	for count < len(tables) && time.Now().Before(end) {
@@ -178,23 +181,32 @@ func readCounters(
 		for ; count < len(tables) && tables[count].Schema == schema; count++ {
 			names = append(names, tables[count].Name)
 		}
-		if err := countersOf(ctx, session, schema, names, found); err != nil {
+		if err := scan.countersOf(ctx, session, schema, names, found); err != nil {
 			return 0, err
 		}
 	}
 	return count, nil
 }
 
-// countersOf adds the counters that are far advanced, of tables that were written in the last day.
-func countersOf(
+// isInUse reports whether a table was written in the last day; idle is unknown until its first write after a restart.
+// A table that was near its limit stays in use meanwhile.
+func (scan *idScan) isInUse(t table, idle model.Num) bool {
+	const day = 24 * 60 * 60
+	if !idle.Known {
+		return scan.uptime < day && slices.Contains(scan.Near, t)
+	}
+	return idle.V < day
+}
+
+// countersOf adds the counters that are far advanced, of tables that are in use.
+func (scan *idScan) countersOf(
 	ctx context.Context, session *ask.Session, schema string, names []string, found map[table]clue.Limit,
 ) error {
-	const day = 24 * 60 * 60
 	among, next := " WHERE TABLE_SCHEMA = "+quote.Literal(schema)+" AND TABLE_NAME IN ", map[string]int64{}
 	sql := "SELECT TABLE_NAME, AUTO_INCREMENT, TIMESTAMPDIFF(SECOND, UPDATE_TIME, NOW()) AS idle" +
 		" FROM information_schema.TABLES"
 	err := session.Each(ctx, sql+among+list(names), 3, func(r ask.Row) {
-		if r.Num(2).Or(day) < day && clue.NearLargestID(float64(r.Num(1).V)) {
+		if scan.isInUse(table{schema, r.Raw(0)}, r.Num(2)) && clue.NearLargestID(float64(r.Num(1).V)) {
 			next[strings.Clone(r.Raw(0))] = r.Num(1).V
 		}
 	})

@@ -51,3 +51,15 @@ func TestIDsAreReadInTheHomeCluster(t *testing.T) {
 		t.Error(n.ID)
 	}
 }
+
+func TestATableNearItsLimitOutlastsARestartOfTheServer(t *testing.T) {
+	orders, archive := table{"shop", "orders"}, table{"shop", "archive"}
+	scan := idScan{Near: []table{orders}, uptime: 60}
+	if !scan.isInUse(orders, model.Num{}) || scan.isInUse(archive, model.Num{}) {
+		t.Error("want only the table that was found before the restart to be in use")
+	}
+	scan.uptime = 2 * 24 * 60 * 60
+	if scan.isInUse(orders, model.Num{}) {
+		t.Error("want a table that nobody has written for two days to be left alone")
+	}
+}
