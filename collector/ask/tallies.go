@@ -53,6 +53,7 @@ type tallyTotals map[*Statement]map[tallyKey]model.Tally
 type tallyMemory struct {
 	at      time.Time
 	alarmed time.Time // when something was last suspicious
+	closed  bool      // the node was not ready for queries
 	totals  tallyTotals
 	refused map[*Statement]time.Time
 	listed  time.Time
@@ -70,6 +71,13 @@ func (s *Session) readTallies(ctx context.Context, sample *model.Sample) error {
 	if err := s.askGrowth(ctx, tallyParts, before, sample); err != nil {
 		return err
 	}
+	forgiveTries(out.Rows)
+	closed := sample.Status.Ready == model.Off
+	refusedUs := closed || m.closed
+	m.closed = closed
+	if refusedUs {
+		forgetFailures(out.Rows)
+	}
 	out.Denied = now.Sub(m.refused[verbErrors]) < askAgainAfter
 	if symptom.Suspicious(sample) {
 		m.alarmed = now
@@ -80,6 +88,9 @@ func (s *Session) readTallies(ctx context.Context, sample *model.Sample) error {
 		if err := s.askGrowth(ctx, tallyDetails, before, sample); err != nil {
 			return err
 		}
+	}
+	if refusedUs {
+		forgetFailures(out.Rows)
 	}
 	return s.readUnreplicated(ctx, before, sample)
 }
@@ -174,7 +185,9 @@ var digestErrors = &Statement{
  FROM performance_schema.events_statements_summary_by_digest WHERE SUM_ERRORS <> 0 ORDER BY LAST_SEEN DESC LIMIT %d`,
 	}},
 	Row: func(s *model.Sample, r Row) {
-		addTally(s, model.Tally{Kind: model.TallyDigest, Name: strings.TrimSpace(r.Text(0, 200)), Count: r.Num(1).V, Failed: r.Num(2).V})
+		if text := strings.TrimSpace(r.Text(0, 200)); !isOurs(text) {
+			addTally(s, model.Tally{Kind: model.TallyDigest, Name: text, Count: r.Num(1).V, Failed: r.Num(2).V})
+		}
 	},
 }
 
@@ -194,7 +207,7 @@ var lastErrors = &Statement{
 	}},
 	Start: func(s *model.Sample) { s.Slow.Tallies.Errors = &clue.Errors{From: "performance_schema"} },
 	Row: func(s *model.Sample, r Row) {
-		if r.Num(5).V == 0 {
+		if r.Num(5).V == 0 || isOurs(r.Raw(4)) {
 			return
 		}
 		s.Slow.Tallies.Errors.Add(scrub.Error(clue.Error{

@@ -40,6 +40,9 @@ func Parse(text string) *clue.Errors {
 		if fields[4] != "ERROR" || code == errNoRow || forged {
 			continue
 		}
+		if scrub.IsProbe(message) || scrub.IsProbe(statement) {
+			continue
+		}
 		e := scrub.Error(clue.Error{
 			Code: code, User: fields[1], Host: cmp.Or(fields[3], fields[2]), Message: message,
 			Statement: strings.TrimSuffix(strings.TrimSpace(statement), "(null)"),

@@ -86,3 +86,12 @@ func TestNeitherSecretsNorUnderPrivacyValuesAreShown(t *testing.T) {
 		}
 	}
 }
+
+func TestOurProbesAreNoErrorsOfClients(t *testing.T) {
+	const log = `2026-03-12  9:00:01 ci[ci] @  [192.0.2.7] ERROR 1064: Syntax error near 'galeratop_end' : DO 1
+2026-03-12  9:00:01 ci[ci] @  [192.0.2.7] ERROR 1305: FUNCTION f does not exist : PREPARE galeratop FROM @galeratop
+`
+	if got := Parse(log).List; len(got) != 0 {
+		t.Errorf("want no errors, got %+v", got)
+	}
+}

@@ -10,11 +10,12 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 )
 
 // A probe ends in a mistake of ours, so the server runs none of it. If it complains about that mistake, it has found no
 // other before.
-const mistake = "galeratop_end"
+const mistake = scrub.ProbeMark
 
 // ErrNoProbe means that the server does not answer probes as expected.
 var ErrNoProbe = errors.New("the server cannot be asked about it")
@@ -33,7 +34,7 @@ type Text struct{ SQL, Mode, Schema string }
 // Syntax has the server parse a statement. It returns nil, a *Refusal or another error. The session is left in some database.
 func Syntax(ctx context.Context, s *ask.Session, t Text) error {
 	// Names without a database are a mistake unless there is a default, whichever it is.
-	if t.Schema == "" || s.Exec(ctx, "USE "+quote.Name(t.Schema)) != nil {
+	if t.Schema == "" || s.Try(ctx, "USE "+quote.Name(t.Schema)+" /* "+mistake+" */") != nil {
 		others, _ := column(ctx, s, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME <> 'information_schema' LIMIT 1")
 		if len(others) == 0 || s.Exec(ctx, "USE "+quote.Name(others[0])) != nil {
 			return ErrNoProbe
@@ -49,8 +50,8 @@ func Syntax(ctx context.Context, s *ask.Session, t Text) error {
 // Assignment has the server check a constant for a session's variable, which keeps its value. The results are as for Syntax.
 func Assignment(ctx context.Context, s *ask.Session, name, value string) error {
 	const wrong = "SESSION sql_mode = '" + mistake + "'"
-	err := objection(s.Exec(ctx, "SET SESSION "+quote.Name(name)+" = "+value+", "+wrong))
-	if errors.As(err, new(*Refusal)) && objection(s.Exec(ctx, "SET "+wrong)) != nil {
+	err := objection(s.Try(ctx, "SET SESSION "+quote.Name(name)+" = "+value+", "+wrong))
+	if errors.As(err, new(*Refusal)) && objection(s.Try(ctx, "SET "+wrong)) != nil {
 		return ErrNoProbe
 	}
 	return err
@@ -70,7 +71,7 @@ func BuiltIn(ctx context.Context, s *ask.Session, word string) (bool, error) {
 	if !plainWord.MatchString(word) {
 		return false, nil
 	}
-	err := prepare(ctx, s, "SELECT "+word+"()", "")
+	err := prepare(ctx, s, "SELECT "+word+"() AS "+mistake, "")
 	if _, _, answered := ask.ServerError(err); err != nil && !answered {
 		return false, err
 	}
@@ -81,7 +82,7 @@ func prepare(ctx context.Context, s *ask.Session, sql, mode string) error {
 	if err := s.Exec(ctx, "SET @galeratop = "+quote.Literal(sql)+", SESSION sql_mode = "+quote.Literal(mode)); err != nil {
 		return err
 	}
-	return cmp.Or(s.Exec(ctx, "PREPARE galeratop FROM @galeratop"), s.Exec(ctx, dial.AsOurs))
+	return cmp.Or(s.Try(ctx, "PREPARE galeratop FROM @galeratop"), s.Exec(ctx, dial.AsOurs))
 }
 
 func objection(err error) error {
