@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -51,16 +52,36 @@ func (s *Server) readDisabled() {
 	}
 	var found []string
 	for _, e := range entries {
-		switch name, named := strings.CutPrefix(e.Name(), base+"."); {
+		name, named := strings.CutPrefix(e.Name(), base+".")
+		if !named && e.Name() != base {
+			continue
+		}
+		info, err := e.Info() // of a symbolic link itself
+		switch {
+		case err != nil:
+			continue // it has just been removed
+		case !isOurs(info):
+			// One key for all, so that other users cannot fill the log.
+			s.log.once("foreign", filepath.Join(dir, e.Name())+" is ignored: a disable file must belong to root or to "+
+				"the user of serve, and have no other hard link")
 		case named:
 			found = append(found, name)
-		case e.Name() == base && s.ownNode() != "":
+		case s.ownNode() != "":
 			found = append(found, s.ownNode())
-		case e.Name() == base:
+		default:
 			s.log.once("bare", s.DisableFile+" is ignored, since it names no node: use "+s.DisableFile+".NAME")
 		}
 	}
 	s.disabled.Store(&found)
+}
+
+// isOurs reports whether root or our own user has made a file. A hard link may be anybody's, whoever owns the file.
+func isOurs(info fs.FileInfo) bool {
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	if !ok || (stat.Nlink > 1 && !info.IsDir()) {
+		return false
+	}
+	return stat.Uid == 0 || int(stat.Uid) == os.Geteuid()
 }
 
 func (s *Server) complain(key, consequence string, err error) {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -254,5 +255,31 @@ func TestPortsAreOnLoopbackAndMistakesAreRefused(t *testing.T) {
 			Close(opened)
 			t.Errorf("%q is accepted", c)
 		}
+	}
+}
+
+func TestOnlyOurOwnDisableFilesCount(t *testing.T) {
+	t.Parallel()
+	if os.Geteuid() != 0 {
+		t.Skip("only root can give a file away")
+	}
+	const nobody = 65534
+	dir := t.TempDir()
+	path := func(name string) string { return filepath.Join(dir, "disabled."+name) }
+	ours := filepath.Join(dir, "ours")
+	err := errors.Join(
+		os.WriteFile(ours, nil, 0o600), os.WriteFile(path("own"), nil, 0o600),
+		os.WriteFile(path("file"), nil, 0o600), os.Chown(path("file"), nobody, nobody),
+		os.Symlink(path("own"), path("symlink")), os.Lchown(path("symlink"), nobody, nobody),
+		os.Link(ours, path("link")),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := New(Options{DisableFile: filepath.Join(dir, "disabled")})
+	s.readDisabled()
+	s.readDisabled()
+	if got := *s.disabled.Load(); !slices.Equal(got, []string{"own"}) || len(s.log.lines) != 1 {
+		t.Errorf("want own, and one line in the log; got %v and %d", got, len(s.log.lines))
 	}
 }
