@@ -45,7 +45,7 @@ func (r *Ruling) chooseSide(views []view) {
 		return
 	}
 	total := int64(0)
-	if len(r.sides) > 1 || r.policy.RequireMajority {
+	if len(r.sides) > 1 || r.policy.needsMajority() {
 		total = r.weigh(views)
 	}
 	best := slices.MaxFunc(r.sides, func(a, b *side) int { return r.compareSides(a, b, views) })
@@ -146,5 +146,24 @@ func (r *Ruling) yieldsToUnseen(best *side) bool {
 		return false // the sides were compared
 	}
 	hidden := func(n *node) bool { return n.mayRunUnseen() && !n.shut && !best.lists(n) }
-	return slices.ContainsFunc(winners, hidden) || (r.policy.RequireMajority && r.hiddenWeight(best) > best.weight)
+	return slices.ContainsFunc(winners, hidden) || (r.policy.needsMajority() && r.hiddenWeight(best) > best.weight)
+}
+
+func (p Policy) needsMajority() bool { return p.RequireMajority || p.Own != "" }
+
+// lostForGood reports whether all nodes of a side have lost to a majority or to a person's choice. That holds while the
+// winners are down, until a person disables them all.
+func (r *Ruling) lostForGood(s *side) (by model.KeptBy, lost bool) {
+	if s == nil || !r.policy.OnlyKeptData {
+		return "", false
+	}
+	for _, p := range slices.Concat(r.snapshot.Partings, r.unstored()) {
+		kept, by := r.KeptSide(&p)
+		hasNotLost := func(n *node) bool { return p.Side(n.ID) < 0 || p.Side(n.ID) == kept }
+		mayReturn := func(n *node) bool { return !n.disabled && !r.snapshot.GivenUp(n.ID) }
+		if by != model.KeptByDefault && !s.has(hasNotLost) && slices.ContainsFunc(r.nodesOf(p.Sides[kept]), mayReturn) {
+			return by, true
+		}
+	}
+	return "", false
 }

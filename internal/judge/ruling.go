@@ -20,13 +20,17 @@ type Policy struct {
 	Donors bool // donors and desynced nodes are as good as others
 	// RequireMajority counts the members that do not answer as one side of a split brain.
 	RequireMajority bool
+	// OnlyKeptData bars a side that has lost a split brain even if no other runs, since a recovery would discard
+	// its writes. It is for an asker that sends clients there without a person's word.
+	OnlyKeptData bool
 	// Stale replaces the level FarBehind.
 	Stale func(*model.Node) bool
 	// Now is set by an asker whose snapshot may be old.
 	Now      time.Time
 	Disabled []string // by a person, outside the servers
 	Opened   string   // is judged as it will be once its settings let clients in
-	// Own is on the asker's host, so its closed port is no fault of the network. WasDown were confirmed down before.
+	// Own is on the asker's host, so its closed port is no fault of the network. The asker shares its partitions,
+	// so a majority is required of the members that have not taken their leave. WasDown were confirmed down before.
 	Own     string
 	WasDown []string
 }
@@ -154,7 +158,11 @@ func (r *Ruling) reasonOf(n *node) Reason {
 		return Disabled
 	case n.side != nil && n.side != r.kept:
 		return r.lost
-	case n.seen:
+	}
+	if by, lost := r.lostForGood(n.side); lost {
+		return lostTo[by]
+	}
+	if n.seen {
 		return r.sampledReason(n)
 	}
 	return r.unseenReason(n)

@@ -84,6 +84,10 @@ func (r *Ruling) hiddenWeight(s *side) (weight int64) {
 	trustList := s.newest.Status().ClusterSize.V == 1 && !slices.ContainsFunc(r.nodes, otherMember)
 	for _, n := range r.nodes {
 		member := !n.NamedOnly() || (trustList && !n.Defunct())
+		hasLeft := !n.Found.Stopped.IsZero() || n.Found.StoppedCleanly
+		if hasLeft && !r.policy.RequireMajority {
+			continue
+		}
 		if member && n.mayRunUnseen() && !n.shut && !s.lists(n) && !r.hasMoved(n, s) {
 			weight += weightOf(n.Node)
 		}

@@ -64,6 +64,7 @@ func (c *checker) decide(s *model.Snapshot, h host, now time.Time) *round {
 	r := &round{checker: c, now: now}
 	policy := judge.Policy{
 		Donors: c.Donors, RequireMajority: c.RequireMajority, Now: now, Disabled: h.disabled, Own: h.own,
+		OnlyKeptData: true,
 	}
 	pasts, stale := make(map[string]*past, len(s.Nodes)), map[string]bool{}
 	for _, n := range s.Nodes {

@@ -100,8 +100,9 @@ func TestAPersonChoosesASideByClosingAllOfTheOther(t *testing.T) {
 	v.look().expectState(t, "db2", judge.NotChosen) // nor is it a last resort
 }
 
-func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
+func TestTheMinorityStaysOutUntilAPersonChoosesIt(t *testing.T) {
 	w, v := splitWorld()
+	w.pass(4, v)
 	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
 	w.pass(20, v)
 	v.expect(t, "db2 db3")
@@ -113,6 +114,8 @@ func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
 	v.expect(t, "db2 db3")
 	clear(v.broken)
 	w.db("db2").running, w.db("db3").running = false, false
+	v.look().expectState(t, "db1", judge.Minority) // a recovery would keep the rows of the others
+	v.disabled = []string{"db2", "db3"}
 	v.look().expect(t, "db1")
 }
 
@@ -162,7 +165,7 @@ func TestAfterARestartTheMinorityStaysOutWhileTheMajorityIsOutOfSight(t *testing
 	v.look().expect(t, "db1") // the choice outlasts its files
 }
 
-func TestOnceTheSidesHaveMergedTheLossOfTheKeptNodeStopsNobody(t *testing.T) {
+func TestAfterAMergeTheSideThatHasLostStillNeedsAPersonsChoice(t *testing.T) {
 	w, v := splitWorld()
 	w.pass(4, v)
 	w.form(true, w.names()...)
@@ -171,6 +174,8 @@ func TestOnceTheSidesHaveMergedTheLossOfTheKeptNodeStopsNobody(t *testing.T) {
 	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
 	w.form(true, "db1")
 	v.restart()
+	v.look().expectState(t, "db1", judge.Minority)
+	v.disabled = []string{"db2", "db3"}
 	v.look().expect(t, "db1")
 }
 
@@ -202,4 +207,24 @@ func TestAddressesThatNeverWereMembersAreNoMajority(t *testing.T) {
 		}
 		v.look().expectState(t, "db1", want) // a lone server that is all we ever saw may be anything
 	}
+}
+
+func TestASideThatWasGivenUpFailsWhileTheChosenOneIsDown(t *testing.T) {
+	w, v := splitWorld()
+	sides := []model.PartedSide{{Nodes: []string{"db1:3306"}}, {Nodes: []string{"db2:3306", "db3:3306"}, GivenUp: true}}
+	v.edit = func(s *model.Snapshot) { s.Partings = []model.Parting{{Sides: sides}} }
+	w.db("db1").running = false
+	v.look().expectState(t, "db2", judge.NotChosen)
+}
+
+func TestBesideItsOwnNodeServeFailsAMinorityThatIsCutOffWithIt(t *testing.T) {
+	w := newWorld(3)
+	v := w.watch().look()
+	v.own, v.broken["db2"], v.broken["db3"] = "db1:3306", model.FailTimeout, model.FailTimeout
+	w.form(true, "db2", "db3")
+	w.form(true, "db1")
+	w.pass(10, v)
+	v.expectState(t, "db1", judge.OutOfSight)
+	v.edit = func(s *model.Snapshot) { s.Nodes[1].Found.StoppedCleanly = true }
+	v.look().expect(t, "db1")
 }
