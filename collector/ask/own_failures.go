@@ -14,16 +14,21 @@ import (
 // receipt of a kind that applications do not send, and every watcher, wherever it runs, subtracts the receipts.
 const receipt, receiptVerb = "SHOW ERRORS LIMIT 0", "show_errors"
 
-// triedVerbs are the kinds of statements that Try is used for.
-var triedVerbs = []string{"prepare_sql", "set_option", "change_db"}
+// triedVerbs are the kinds of statements that get a receipt.
+var triedVerbs = []string{"prepare_sql", "set_option", "change_db", "show_create_table"}
 
 // Try is Exec for a PREPARE, SET or USE that is meant to fail. Its failure does not count as a client's.
 func (s *Session) Try(ctx context.Context, sql string) error {
 	err := s.Exec(ctx, sql)
 	if _, _, refused := ServerError(err); refused {
-		_ = s.Exec(ctx, receipt) // a broken connection shows at the next statement
+		s.SendReceipt(ctx)
 	}
 	return err
+}
+
+// SendReceipt follows a PREPARE, SET, USE or SHOW CREATE TABLE whose failure was expected.
+func (s *Session) SendReceipt(ctx context.Context) {
+	_ = s.Exec(ctx, receipt) // a broken connection shows at the next statement
 }
 
 // forgiveTries takes as many failures out of the tallies of a span as there are receipts.

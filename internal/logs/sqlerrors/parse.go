@@ -40,7 +40,8 @@ func Parse(text string) *clue.Errors {
 		if fields[4] != "ERROR" || code == errNoRow || forged {
 			continue
 		}
-		if scrub.IsProbe(message) || scrub.IsProbe(statement) {
+		looksForTable := strings.HasPrefix(statement, "SHOW CREATE TABLE `") // as ddl does
+		if looksForTable || scrub.IsProbe(message) || scrub.IsProbe(statement) {
 			continue
 		}
 		e := scrub.Error(clue.Error{

@@ -47,6 +47,9 @@ func Read(ctx context.Context, s *ask.Session, name ddl.Name) (*Table, error) {
 		view = len(r) != 2
 		definition = strings.Clone(r.Raw(len(r) - 1))
 	})
+	if errors.Is(err, ErrMissing) || errors.Is(err, ErrDenied) { // only the refusal tells these two apart
+		s.SendReceipt(ctx)
+	}
 	if errors.Is(err, ErrDenied) { // a view needs SHOW VIEW
 		kind, _ := column(ctx, s, "SELECT TABLE_TYPE FROM information_schema.TABLES"+where("TABLE_SCHEMA", "TABLE_NAME", name))
 		view = slices.Contains(kind, "VIEW")
