@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 )
 
 // maxQueuedEvents limits the events waiting for the hook, which handles them one at a time, in order. Further events
@@ -46,6 +47,7 @@ type findingHook struct {
 	grace    time.Duration // for draining the queue on exit
 	warnf    func(format string, args ...any)
 	known    map[model.FindingID]model.Finding
+	values   *privacy.Redactor // masks all that the program gets
 	pager    *pager
 	queue    chan findingEvent
 	full     bool          // the last event was dropped
@@ -66,6 +68,7 @@ func (a *app) startFindingHook(
 		settings: settings, console: console, timeout: 30 * time.Second, grace: 5 * time.Second,
 		queue: make(chan findingEvent, maxQueuedEvents), turn: make(chan struct{}, 1),
 		stopping: make(chan struct{}), done: make(chan struct{}), stored: make(chan struct{}),
+		values: privacy.NewValueRedactor(),
 		warnf: func(format string, args ...any) {
 			warning.Lock()
 			defer warning.Unlock()
@@ -90,6 +93,7 @@ func (a *app) startFindingHook(
 
 // compare queues an event for each finding that changed since the previous snapshot.
 func (c *findingHook) compare(s *model.Snapshot, cluster string) {
+	s = c.values.Snapshot(s)
 	now, settings := make(map[model.FindingID]model.Finding, len(s.Findings)), c.settings()
 	var events []findingEvent
 	for _, f := range s.Findings {

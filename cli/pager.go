@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 )
 
 var pageRetries = backoff.Range{First: time.Second, Last: 30 * time.Second}
@@ -32,9 +33,22 @@ func newPager(hook *findingHook, path string) *pager {
 		hook.warnf("%v; paging goes on, but without what an earlier watcher has stored", err)
 		p.warned = true
 	}
+	maskStored(hook.values, &left)
 	p.tracker.Resume(left)
 	p.outbox = incident.NewOutbox(left)
 	return p
+}
+
+// maskStored masks the pages in a file, which a release that did not mask them may have written.
+func maskStored(values *privacy.Redactor, left *incident.Stored) {
+	for i := range left.Firing {
+		p := &left.Firing[i]
+		p.Finding, p.Latest = values.Finding(&p.Finding), values.Finding(&p.Latest)
+	}
+	for i := range left.Unsent {
+		m := &left.Unsent[i]
+		m.Problem.Finding, m.Headline = values.Finding(&m.Problem.Finding), values.Sentence(m.Headline)
+	}
 }
 
 func signalOnce(c chan struct{}) {

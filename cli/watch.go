@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 )
 
 // verdictChange is a line of check --watch in its JSON form; docs/reference/output.md describes it.
@@ -42,6 +43,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	if !ok {
 		return usage("--format %s: with --watch use text or json", format)
 	}
+	onScreen := terminalOf(a.out) != nil
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return err
@@ -56,6 +58,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	hook := a.startFindingHook(ctx, on.settings, consoleCommand(f, t), a.pagesFile(f, t))
 	defer hook.stop()
 	shown, acks := redactorFor(t), a.state().acks()
+	values := privacy.NewValueRedactor()
 	var w debouncer
 	for {
 		select {
@@ -66,6 +69,9 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 				return nil
 			}
 			s = shown(diagnosis.Acknowledged(s, acks.Of(s)))
+			if !onScreen { // journals and logs are shipped elsewhere
+				s = values.Snapshot(s)
+			}
 			v := verdictOf(s, t)
 			if w.changed(s, v) {
 				change := &verdictChange{s.At, v.cluster, statusNames[v.code], v.text, v.about.Rule, v.about.About}

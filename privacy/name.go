@@ -22,6 +22,9 @@ var localHosts = map[string]bool{"": true, "localhost": true, "127.0.0.1": true,
 // User returns the pseudonym of an account, such as user-4k7p2x. Built-in accounts and pseudonyms are returned
 // unchanged.
 func (r *Redactor) User(name string) string {
+	if r.keepsNames {
+		return name
+	}
 	if builtinUsers[name] || r.issued[name] {
 		return name
 	}
@@ -39,6 +42,9 @@ func (r *Redactor) User(name string) string {
 // Host returns the pseudonym of a client host, such as host-9d3m5w, and drops the port. Loopback addresses are kept; a
 // client on another node's host gets a pseudonym like any other.
 func (r *Redactor) Host(address string) string {
+	if r.keepsNames {
+		return address
+	}
 	host := model.WithoutPort(address)
 	if localHosts[host] || r.issued[host] {
 		return host

@@ -16,6 +16,7 @@ import (
 // It remembers the names it has seen, to replace them in messages and unmarked prose too, and caches the samples of the latest snapshot. It
 // is not safe for concurrent use.
 type Redactor struct {
+	keepsNames     bool              // accounts and hosts get no pseudonyms
 	key            string            // the cluster's name
 	users          map[string]string // pseudonyms by name
 	multiWordUsers []string          // user names that contain separators

@@ -190,6 +190,9 @@ var bareClient = regexp.MustCompile(`[\w.-]+@[\w.%-]+|(?://)?\b\d{1,3}(?:\.\d{1,
 
 func (r *Redactor) maskClient(word string) string {
 	if user, host, isAccount := strings.Cut(word, "@"); isAccount {
+		if r.keepsNames {
+			return "?" // it cannot be told from a customer's mail address
+		}
 		return r.User(user) + "@" + r.Host(host)
 	}
 	if strings.HasPrefix(word, "//") || r.nodeNames[word] {
@@ -201,6 +204,9 @@ func (r *Redactor) maskClient(word string) string {
 // Error redacts a server message by masking whatever it quotes, usually accounts. If it is unclear where a quote ends,
 // all the rest is masked.
 func (r *Redactor) Error(text string) string {
+	if account, rest := r.cutAccount(text); account != "" {
+		return account + r.Error(rest)
+	}
 	text = cutRowError(text)
 	if before, line, ok := strings.Cut(text, model.LogQuote); ok && !strings.ContainsAny(before, "'\"`") {
 		return r.replaceNames(before) + model.LogQuote + r.LogLine(line)
