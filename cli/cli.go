@@ -70,6 +70,8 @@ type app struct {
 	apart    *apart.Store         // of a dry run; nil for that of the state directory
 	onMember func(address string) // set in a fleet; see collector.Options
 	cleanups []func()             // run when the command has finished
+	// lastSteps run after the last line was printed.
+	lastSteps []func()
 
 	environment *config.Env // nil for that of the process
 	opening     sync.Once
@@ -79,6 +81,11 @@ type app struct {
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }
 
 func (a *app) run(ctx context.Context, args []string) int {
+	defer func() {
+		for _, step := range a.lastSteps {
+			step()
+		}
+	}()
 	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
 	args = splitSSHFlag(expandPasswordFlag(args))
 	a.yieldToCluster(root, args) //nolint:contextcheck // likewise
@@ -99,6 +106,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 			a.err = &exitError{exitUsage, err}
 		}
 	}
+	a.warnOfRepairs()
 	a.warnOfPartings(a.state().partings)
 	if where, diverted := statefile.Diverted(); diverted {
 		a.warn(where)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -46,6 +47,7 @@ type findingHook struct {
 	timeout  time.Duration // for one run
 	grace    time.Duration // for draining the queue on exit
 	warnf    func(format string, args ...any)
+	relay    func(line string) // prints what the program says on standard error
 	known    map[model.FindingID]model.Finding
 	values   *privacy.Redactor // masks all that the program gets
 	pager    *pager
@@ -68,6 +70,11 @@ func (a *app) startFindingHook(
 		settings: settings, console: console, timeout: 30 * time.Second, grace: 5 * time.Second,
 		queue: make(chan findingEvent, maxQueuedEvents), turn: make(chan struct{}, 1),
 		stopping: make(chan struct{}), done: make(chan struct{}), stored: make(chan struct{}),
+		relay: func(line string) {
+			warning.Lock()
+			defer warning.Unlock()
+			_, _ = fmt.Fprint(a.streams.err, line)
+		},
 		values: privacy.NewValueRedactor(),
 		warnf: func(format string, args ...any) {
 			warning.Lock()
@@ -173,8 +180,13 @@ func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
+	stderr, finish, err := c.relayStderr()
+	if err != nil {
+		return err
+	}
+	defer finish()
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...) //nolint:gosec // the user's own configuration names it
-	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), os.Stderr
+	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not kill a notification in progress
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second // its children may keep stdin open
@@ -183,6 +195,34 @@ func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) e
 		return fmt.Errorf("it was killed after %v", c.timeout)
 	}
 	return err
+}
+
+// relayStderr returns a standard error for one run of the program: on our own, a full disk or a blocked pipe would
+// fail or stop it. The pipe is read for as long as a child of the program has it, but finish waits only a moment.
+func (c *findingHook) relayStderr() (stderr *os.File, finish func(), err error) {
+	said, stderr, err := os.Pipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	done := make(chan struct{})
+	safe.Go(func() {
+		defer close(done)
+		defer said.Close()
+		for lines := bufio.NewReader(said); ; {
+			line, _, err := lines.ReadLine() // in parts, if it is long
+			if err != nil {
+				return
+			}
+			c.relay(string(line) + "\n")
+		}
+	})
+	return stderr, func() {
+		_ = stderr.Close()
+		select {
+		case <-done:
+		case <-time.After(100 * time.Millisecond):
+		}
+	}, nil
 }
 
 // stop gives the queued events the grace period to be delivered, then kills the program, and stores the pages.

@@ -66,6 +66,9 @@ func redactorFor(t *config.Target) func(*model.Snapshot) *model.Snapshot {
 }
 
 func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (failed error) {
+	if o.output != "" { // or else its output is the recording, of which nothing may be dropped
+		a.spoolOutput()
+	}
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return err

@@ -63,6 +63,7 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	if least := 2 * slowestServeRefresh; o.MaxLag != 0 && o.MaxLag < least {
 		return usage("--max-lag %v: use at least %v, or 0 for no limit", o.MaxLag, least)
 	}
+	a.spoolOutput()
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return err

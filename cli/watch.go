@@ -44,6 +44,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 		return usage("--format %s: with --watch use text or json", format)
 	}
 	onScreen := terminalOf(a.out) != nil
+	a.spoolOutput()
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return err

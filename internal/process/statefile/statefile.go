@@ -8,8 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-
-	"github.com/galeratop/galeratop/internal/process/owned"
 )
 
 // Dir returns the state directory of this process, or "" if it has none.
@@ -48,28 +46,21 @@ var ErrNoAudit = errors.New("no place for the audit log: neither XDG_STATE_HOME 
 // File stores a T as JSON. The zero value reads as empty and cannot be updated.
 type File[T any] struct{ Path string }
 
-// Read returns the content, or the zero value if the file does not exist.
+// Read returns the content, or the zero value if the file does not exist. A damaged file is set aside and written
+// anew: see TakeRepairs.
 func (f File[T]) Read() (T, error) {
 	var content T
 	if f.Path == "" {
 		return content, nil
 	}
-	f.Path = Newest(f.Path)
-	if err := owned.Check(f.Path); err != nil {
-		return content, err
-	}
-	text, err := os.ReadFile(f.Path)
+	content, err := decode[T](Newest(f.Path))
 	if errors.Is(err, fs.ErrNotExist) {
 		return content, nil
 	}
-	if err != nil {
-		return content, err
+	if errors.Is(err, errDamaged) {
+		return f.lockAndRepair()
 	}
-	if err := json.Unmarshal(text, &content); err != nil {
-		var none T
-		return none, fmt.Errorf("%s is damaged: %w", f.Path, err)
-	}
-	return content, nil
+	return content, err
 }
 
 // Update applies change to the current content under a lock, saves it if change returns true, and returns the result.
@@ -78,24 +69,21 @@ func (f File[T]) Update(change func(*T) bool) (T, error) {
 	if f.Path == "" {
 		return none, errors.New("no state directory: neither XDG_STATE_HOME nor HOME is set")
 	}
-	var unlock func()
-	err := WriteAnywhere(f.Path+".lock", func(path string) (err error) {
-		unlock, err = lock(path)
-		return err
-	})
+	unlock, err := f.lock(syscall.LOCK_EX)
 	if err != nil {
 		return none, err
 	}
 	defer unlock()
-	content, err := f.Read()
+	content, err := f.readOrRepair()
 	if err != nil || !change(&content) {
 		return content, err
 	}
 	before := Newest(f.Path)
 	return content, WriteAnywhere(f.Path, func(path string) error {
-		err := File[T]{path}.replace(content)
+		err := File[T]{path}.save(content)
 		if moved := before != f.Path && before != path; moved && err == nil {
 			_ = os.Remove(before)
+			_ = os.Remove(before + copySuffix)
 		}
 		return err
 	})
@@ -103,12 +91,20 @@ func (f File[T]) Update(change func(*T) bool) (T, error) {
 
 // Write replaces the content, also if it is damaged. It is for a file that one process owns.
 func (f File[T]) Write(content T) error {
-	return WriteAnywhere(f.Path, func(path string) error { return File[T]{path}.replace(content) })
+	return WriteAnywhere(f.Path, func(path string) error { return File[T]{path}.save(content) })
 }
 
-// lock blocks until it holds the lock. The lock file is separate and permanent: locking a file that gets replaced or
+func (f File[T]) lock(how int) (unlock func(), err error) {
+	err = WriteAnywhere(f.Path+".lock", func(path string) (err error) {
+		unlock, err = lock(path, how)
+		return err
+	})
+	return unlock, err
+}
+
+// lock takes the lock as flock does. The lock file is separate and permanent: locking a file that gets replaced or
 // removed protects nothing.
-func lock(path string) (unlock func(), err error) {
+func lock(path string, how int) (unlock func(), err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
@@ -116,7 +112,7 @@ func lock(path string) (unlock func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := syscall.Flock(int(l.Fd()), syscall.LOCK_EX); err != nil {
+	if err := syscall.Flock(int(l.Fd()), how); err != nil {
 		_ = l.Close()
 		return nil, fmt.Errorf("lock %s: %w", path, err)
 	}

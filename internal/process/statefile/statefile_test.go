@@ -46,19 +46,54 @@ func TestWhatOthersCanWriteIsNotRemembered(t *testing.T) {
 	}
 }
 
-func TestADamagedFileIsNeitherReadNorReplaced(t *testing.T) {
-	f := File[[]string]{filepath.Join(t.TempDir(), "seen.json")}
-	if err := os.WriteFile(f.Path, []byte(`["a",`), 0o600); err != nil {
+func fileWith(t *testing.T, name, text string) File[map[string]int] {
+	t.Helper()
+	f := File[map[string]int]{filepath.Join(t.TempDir(), name)}
+	if err := os.WriteFile(f.Path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := f.Read(); err == nil || got != nil {
-		t.Errorf("read %v, %v", got, err)
+	return f
+}
+
+func TestADamagedFileIsSetAsideAndReportedOnce(t *testing.T) {
+	for _, text := range []string{"", `{"a":`, "\x00\x00", "[]"} {
+		f := fileWith(t, "seen.json", text)
+		for range 2 {
+			if got, err := f.Read(); err != nil || len(got) > 0 {
+				t.Errorf("%q: read %v, %v; want it empty", text, got, err)
+			}
+		}
+		aside, _ := filepath.Glob(f.Path + ".damaged-*")
+		if told := TakeRepairs(); len(told) != 1 || len(aside) != 1 {
+			t.Fatalf("%q: told %q and kept %q, want one of each", text, told, aside)
+		}
+		if kept, _ := os.ReadFile(aside[0]); string(kept) != text {
+			t.Errorf("kept %q, want %q", kept, text)
+		}
 	}
-	if _, err := f.Update(func(*[]string) bool { return true }); err == nil {
-		t.Error("it was replaced")
+}
+
+func TestAFileOfANewerReleaseIsNeitherReadNorReplaced(t *testing.T) {
+	const newer = `{"a": {"version": 2}}`
+	f := fileWith(t, "seen.json", newer)
+	_, readErr := f.Read()
+	_, updateErr := f.Update(func(*map[string]int) bool { return true })
+	if text, _ := os.ReadFile(f.Path); readErr == nil || updateErr == nil || string(text) != newer {
+		t.Errorf("%v, %v, and it holds %q; want two errors and no change", readErr, updateErr, text)
 	}
-	if text, _ := os.ReadFile(f.Path); string(text) != `["a",` {
-		t.Errorf("it holds %q now", text)
+}
+
+func TestAGivenUpSideOutlastsDamageToItsFile(t *testing.T) {
+	f := fileWith(t, Partings, "{}")
+	if _, err := f.Update(func(m *map[string]int) bool { (*m)["db3"] = 1; return true }); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Truncate(f.Path, 0); err != nil {
+		t.Fatal(err)
+	}
+	got, err := f.Update(func(*map[string]int) bool { return false })
+	if told := TakeRepairs(); err != nil || got["db3"] != 1 || len(told) != 1 {
+		t.Errorf("read %v, %v, and told %q; want db3 and one report", got, err, told)
 	}
 }
 
