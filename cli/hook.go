@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -23,6 +24,9 @@ import (
 // are dropped.
 const maxQueuedEvents = 100
 
+// exitRejected is how the program says that another attempt would fail too. It is EX_DATAERR of sysexits.h.
+const exitRejected = 65
+
 // findingEvent is the input of the on_finding program; see docs/reference/output.md.
 type findingEvent struct {
 	Event    string          `json:"event"` // appeared, worse, ended; lasts, resolved, quiet
@@ -36,7 +40,8 @@ type findingEvent struct {
 	// Problem is the key of a page, and ProblemChange what has happened to that problem.
 	Problem       string          `json:"problem,omitempty"`
 	ProblemChange incident.Change `json:"problem_change,omitempty"`
-	Console       string          `json:"console"` // the command that opens it
+	Worsenings    *int            `json:"worsenings,omitempty"` // of that problem, so far; on every page
+	Console       string          `json:"console"`              // the command that opens it
 }
 
 // findingHook runs the on_finding program for each finding that appears, gets worse or ends, and for each page. It
@@ -167,6 +172,10 @@ func (c *findingHook) tell(ctx context.Context, e *findingEvent) error {
 	}
 	e.Console = c.console
 	err := c.run(ctx, argv, e)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == exitRejected {
+		c.warnf("%s says that the receiver rejects the message about %s, so it is not sent again", argv[0], e.Finding.Rule)
+		return nil
+	}
 	if failedBefore := c.failing.Swap(err != nil); err != nil && !failedBefore {
 		c.warnf("%s failed: %v; pages are tried again, and this is not repeated until it succeeds", argv[0], err)
 	}

@@ -169,3 +169,38 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestPagerDutyGetsAKeyForAWorseningAndNoRejectedPageAgain(t *testing.T) {
+	short.Skip(t)
+	if exec.Command("python3", "-c", "import smtplib, urllib.request; f''").Run() != nil {
+		t.Skip("the examples need python3")
+	}
+	requests := make(chan string, 100)
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var got map[string]any
+		_ = json.NewDecoder(r.Body).Decode(&got)
+		requests <- fmt.Sprint(got["event_action"], " ", got["dedup_key"])
+		if len(requests) == 1 {
+			http.Error(w, "the-reason", http.StatusBadRequest)
+		}
+	}))
+	defer web.Close()
+	var said bytes.Buffer
+	key := program.File(t, "key", "k")
+	script := running("env", "no_proxy=*", "python3", "../packaging/monitoring/notify.py", "pagerduty", key, web.URL)
+	hook := (&app{streams: streams{err: &said}}).startFindingHook(t.Context(), script, "", "")
+	hook.grace = time.Minute
+	for _, level := range []model.Level{2, 3, 0} {
+		hook.compare(findingsAt(level), "shop")
+	}
+	hook.stop()
+	var got []string
+	for len(requests) > 0 {
+		got = append(got, <-requests)
+	}
+	const a = " galeratop/shop/a"
+	want := []string{"trigger" + a, "trigger" + a + "/critical-1", "resolve" + a, "resolve" + a + "/critical-1"}
+	if !slices.Equal(got, want) || !strings.Contains(said.String(), "the-reason") {
+		t.Errorf("got %q and %q, want %q and the reason", got, &said, want)
+	}
+}

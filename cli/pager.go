@@ -99,6 +99,7 @@ func pageEvent(m *incident.Message, allOver bool) *findingEvent {
 	e := &findingEvent{
 		Event: "lasts", At: m.At, Cluster: m.Cluster, Finding: m.Problem.Finding, Headline: m.Headline,
 		Incident: m.Change, Began: m.Problem.First, Problem: m.Problem.Key, ProblemChange: m.Change,
+		Worsenings: new(m.Problem.Worsenings),
 	}
 	if m.Change != incident.Ended {
 		return e

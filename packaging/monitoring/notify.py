@@ -13,13 +13,15 @@ import html
 import json
 import smtplib
 import sys
+import urllib.error
 import urllib.request
 from datetime import timedelta
 from email.message import EmailMessage
-from email.utils import formatdate
+from email.utils import formatdate, parseaddr
 from pathlib import Path
 
 TIMEOUT = 20  # galeratop waits for 30 seconds
+REJECTED = 65  # the exit code after which galeratop does not try again
 
 
 def severity(event):
@@ -64,29 +66,53 @@ def slack(event, file):
     post(secret(file), {"text": html.escape("\n".join(lines(event)), quote=False), "mrkdwn": False})
 
 
-def dedup_key(event):
-    key = f"galeratop/{event['cluster']}/{event['problem']}"
+def dedup_key(event, worsenings):
+    key = f"galeratop/{event['cluster']}/{event['problem']}" + (f"/critical-{worsenings}" if worsenings else "")
     # PagerDuty takes 255 bytes.
     return key if len(key.encode()) <= 255 else "galeratop/" + hashlib.sha256(key.encode()).hexdigest()
 
 
+def alerts(event):
+    """Returns the actions for PagerDuty, each with its alert. A trigger for an open alert would page nobody."""
+    # An older galeratop does not count, so any critical problem of its may have worsened.
+    last = event.get("worsenings", int(severity(event) == "critical"))
+    if event["problem_change"] == "began":
+        return [("trigger", 0)]
+    if has_ended(event):
+        return [("resolve", alert) for alert in sorted({0, last})]
+    return [("trigger", last), ("resolve", last - 1)] if last > 1 else [("trigger", last)]
+
+
 def pagerduty(event, file, url="https://events.pagerduty.com/v2/enqueue"):
-    post(url, {
-        "routing_key": secret(file),
-        "dedup_key": dedup_key(event),
-        "event_action": "resolve" if has_ended(event) else "trigger",
+    for action, alert in alerts(event):
+        post(url, pagerduty_event(event, secret(file), action, alert))
+
+
+def pagerduty_event(event, routing_key, action, alert):
+    return {
+        "routing_key": routing_key,
+        "dedup_key": dedup_key(event, alert),
+        "event_action": action,
         "payload": {
             "summary": summary(event)[:1024],
             "source": event["cluster"],
             "severity": severity(event),
             "custom_details": advice(event),
         },
-    })
+    }
+
+
+def message_id(event, sender):
+    """Is the same for each attempt, so that a mailbox can drop a repeated message."""
+    page = json.dumps([event["cluster"], event["problem"], event["problem_change"], event.get("time")])
+    domain = parseaddr(sender)[1].partition("@")[2] or "localhost"
+    return f"<{hashlib.sha256(page.encode()).hexdigest()[:32]}@{domain}>"
 
 
 def mail(event, sender, recipient, server="localhost"):
     message = EmailMessage()
     message["From"], message["To"], message["Date"] = sender, recipient, formatdate()
+    message["Message-ID"] = message_id(event, sender)
     # A header would be decoded, so the headline is only in the body.
     message["Subject"] = f"{event['cluster']}: incident {event['problem_change']}: {event['finding']['rule']}"
     further = [] if has_ended(event) else [f"Then: {step}" for step in (event["finding"]["do"] or [])[1:]]
@@ -103,6 +129,12 @@ def main():
     try:
         if "problem" in event:
             channels[sys.argv[1]](event, *sys.argv[2:])
+    except urllib.error.HTTPError as error:
+        reason = " ".join(error.read(500).decode(errors="replace").split())
+        reason = "".join(filter(str.isprintable, reason))
+        print(f"notify.py {sys.argv[1]}: {error}: {reason}", file=sys.stderr)
+        # Other refusals can pass, or be put right in the file with the secret.
+        sys.exit(REJECTED if error.code == 400 else 1)
     except OSError as error:
         sys.exit(f"notify.py {sys.argv[1]}: {error}")
 

@@ -45,6 +45,8 @@ type Problem struct {
 	// Latest is the finding that last stood for it, and Earlier are those that did before.
 	Latest  model.Finding     `json:"latest"`
 	Earlier []model.FindingID `json:"earlier,omitempty"`
+	// Worsenings is how often it has become critical since it began to fire.
+	Worsenings int `json:"worsenings,omitempty"`
 	// Out are the IDs of the nodes whose absence it reports.
 	Out []string `json:"out,omitempty"`
 }

@@ -223,6 +223,7 @@ func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
 		return Began
 	case p.firing && p.Latest.Level > p.Finding.Level && (urgent || p.critical >= policy.After):
 		p.Finding = p.Latest
+		p.Worsenings++
 		return Worsened
 	}
 	return ""
