@@ -173,7 +173,7 @@ func (c *findingHook) tell(ctx context.Context, e *findingEvent) error {
 	e.Console = c.console
 	err := c.run(ctx, argv, e)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == exitRejected {
-		c.warnf("%s says that the receiver rejects the message about %s, so it is not sent again", argv[0], e.Finding.Rule)
+		c.warnf("%s says that the message about %s is rejected, so it is not sent again", argv[0], e.Finding.Rule)
 		return nil
 	}
 	if failedBefore := c.failing.Swap(err != nil); err != nil && !failedBefore {

@@ -29,7 +29,9 @@ func TestTheWatcherOutlastsAnOutputThatFailsOrBlocks(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 			defer cancel()
 			a := &app{streams: streams{strings.NewReader(""), out, errOut}, dial: sim.Dial}
-			code := a.run(ctx, []string{"check", "--watch", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]})
+			code := a.run(ctx, []string{
+				"check", "--watch", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0],
+			})
 			if code != exitOK || ctx.Err() == nil {
 				t.Errorf("fails=%t: exit %d, want it to run until it is stopped", fails, code)
 			}
@@ -47,7 +49,9 @@ func TestACheckReportsADamagedStateFileOnceAndGivesItsVerdict(t *testing.T) {
 		for _, want := range []int{1, 0} {
 			var said strings.Builder
 			a := &app{streams: streams{strings.NewReader(""), io.Discard, &said}, dial: sim.Dial}
-			code := a.run(t.Context(), []string{"check", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]})
+			code := a.run(t.Context(), []string{
+				"check", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0],
+			})
 			if code != exitOK || strings.Count(said.String(), "apart.json.damaged-") != want {
 				t.Errorf("exit %d and %q, want 0 and %d reports", code, &said, want)
 			}

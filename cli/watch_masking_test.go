@@ -16,7 +16,9 @@ func TestTheHookGetsNoValuesEvenFromPagesThatWereStoredWithThem(t *testing.T) {
 	const title = "shop_app: delete from users where token = " + literal
 	s := snapshotWith(0, "a", title)
 	s.Marked = true
-	s.Findings[0].Marks = []model.Mark{{Kind: model.MarkUser, To: 8}, {Kind: model.MarkStatement, From: 10, To: len(title)}}
+	s.Findings[0].Marks = []model.Mark{
+		{Kind: model.MarkUser, To: 8}, {Kind: model.MarkStatement, From: 10, To: len(title)},
+	}
 	heard, pages := filepath.Join(t.TempDir(), "heard"), filepath.Join(t.TempDir(), "pages.json")
 	old := incident.Problem{Key: "old", Finding: s.Findings[0], Latest: model.Finding{Rule: "old"}}
 	unsent := incident.Message{Change: incident.Began, Problem: old, At: findingsAt().At, Headline: title}
