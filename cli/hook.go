@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -15,11 +17,15 @@ import (
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 )
 
 // maxQueuedEvents limits the events waiting for the hook, which handles them one at a time, in order. Further events
 // are dropped.
 const maxQueuedEvents = 100
+
+// exitRejected is how the program says that another attempt would fail too. It is EX_DATAERR of sysexits.h.
+const exitRejected = 65
 
 // findingEvent is the input of the on_finding program; see docs/reference/output.md.
 type findingEvent struct {
@@ -34,7 +40,8 @@ type findingEvent struct {
 	// Problem is the key of a page, and ProblemChange what has happened to that problem.
 	Problem       string          `json:"problem,omitempty"`
 	ProblemChange incident.Change `json:"problem_change,omitempty"`
-	Console       string          `json:"console"` // the command that opens it
+	Worsenings    *int            `json:"worsenings,omitempty"` // of that problem, so far; on every page
+	Console       string          `json:"console"`              // the command that opens it
 }
 
 // findingHook runs the on_finding program for each finding that appears, gets worse or ends, and for each page. It
@@ -45,7 +52,9 @@ type findingHook struct {
 	timeout  time.Duration // for one run
 	grace    time.Duration // for draining the queue on exit
 	warnf    func(format string, args ...any)
+	relay    func(line string) // prints what the program says on standard error
 	known    map[model.FindingID]model.Finding
+	values   *privacy.Redactor // masks all that the program gets
 	pager    *pager
 	queue    chan findingEvent
 	full     bool          // the last event was dropped
@@ -66,6 +75,12 @@ func (a *app) startFindingHook(
 		settings: settings, console: console, timeout: 30 * time.Second, grace: 5 * time.Second,
 		queue: make(chan findingEvent, maxQueuedEvents), turn: make(chan struct{}, 1),
 		stopping: make(chan struct{}), done: make(chan struct{}), stored: make(chan struct{}),
+		relay: func(line string) {
+			warning.Lock()
+			defer warning.Unlock()
+			_, _ = fmt.Fprint(a.streams.err, line)
+		},
+		values: privacy.NewValueRedactor(),
 		warnf: func(format string, args ...any) {
 			warning.Lock()
 			defer warning.Unlock()
@@ -90,6 +105,7 @@ func (a *app) startFindingHook(
 
 // compare queues an event for each finding that changed since the previous snapshot.
 func (c *findingHook) compare(s *model.Snapshot, cluster string) {
+	s = c.values.Snapshot(s)
 	now, settings := make(map[model.FindingID]model.Finding, len(s.Findings)), c.settings()
 	var events []findingEvent
 	for _, f := range s.Findings {
@@ -156,6 +172,10 @@ func (c *findingHook) tell(ctx context.Context, e *findingEvent) error {
 	}
 	e.Console = c.console
 	err := c.run(ctx, argv, e)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == exitRejected {
+		c.warnf("%s says that the message about %s is rejected, so it is not sent again", argv[0], e.Finding.Rule)
+		return nil
+	}
 	if failedBefore := c.failing.Swap(err != nil); err != nil && !failedBefore {
 		c.warnf("%s failed: %v; pages are tried again, and this is not repeated until it succeeds", argv[0], err)
 	}
@@ -169,8 +189,13 @@ func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
+	stderr, finish, err := c.relayStderr()
+	if err != nil {
+		return err
+	}
+	defer finish()
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...) //nolint:gosec // the user's own configuration names it
-	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), os.Stderr
+	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not kill a notification in progress
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second // its children may keep stdin open
@@ -179,6 +204,34 @@ func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) e
 		return fmt.Errorf("it was killed after %v", c.timeout)
 	}
 	return err
+}
+
+// relayStderr returns a standard error for one run of the program: on our own, a full disk or a blocked pipe would
+// fail or stop it. The pipe is read for as long as a child of the program has it, but finish waits only a moment.
+func (c *findingHook) relayStderr() (stderr *os.File, finish func(), err error) {
+	said, stderr, err := os.Pipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	done := make(chan struct{})
+	safe.Go(func() {
+		defer close(done)
+		defer said.Close()
+		for lines := bufio.NewReader(said); ; {
+			line, _, err := lines.ReadLine() // in parts, if it is long
+			if err != nil {
+				return
+			}
+			c.relay(string(line) + "\n")
+		}
+	})
+	return stderr, func() {
+		_ = stderr.Close()
+		select {
+		case <-done:
+		case <-time.After(100 * time.Millisecond):
+		}
+	}, nil
 }
 
 // stop gives the queued events the grace period to be delivered, then kills the program, and stores the pages.
