@@ -30,7 +30,9 @@ type HostOrder struct {
 	Logs     map[string]*apart.Log
 	// Copied says that the node's data has been copied since it was last written to.
 	Copied bool
-	// Contained says that the node was proven to have nothing that the cluster lacks, before that got a new history.
+	// Discard says that a person wants no copy before a start. The plan still asks for the words that say so.
+	Discard bool
+	// Contained says that the node was proven to have no write-set that the cluster lacks, before its new history.
 	Contained bool
 	// Hold makes a stop keep everybody else from starting the server. That of a node that is given up always does.
 	Hold bool

@@ -131,7 +131,7 @@ func TestTablesThatGaleraDoesNotReplicateAreFound(t *testing.T) {
 	} {
 		d.put(name, strings.Repeat("x", size))
 	}
-	if found := d.look().Data.Value.Unreplicated; !slices.Equal(found.Value, []string{"app.aria", "app.legacy"}) {
+	if found := d.look().Data.Value.Unreplicated; !slices.Equal(found, []string{"app.aria", "app.legacy"}) {
 		t.Errorf("%+v", found)
 	}
 }

@@ -37,8 +37,8 @@ type Data struct {
 
 	// Reusable is a copy that has all of the data as it is now, or "".
 	Reusable string `json:"-"`
-	// Unreplicated lists the tables with rows whose engine Galera does not replicate.
-	Unreplicated Part[[]string] `json:"-"`
+	// Unreplicated lists the tables with rows whose engine Galera does not replicate, if its files can be listed.
+	Unreplicated []string `json:"-"`
 
 	stopped bool   // the server, at the last inspection
 	copyDir string // without symbolic links; "" for the parent directory
@@ -83,13 +83,13 @@ func (r *reader) survey(s *State) {
 	if !justStopped {
 		return
 	}
-	// A directory in which nothing may be changed can still be shown to have nothing that an SST would lose.
-	files, err := r.listData(cmp.Or(d.Dir, s.DataDir.Value.Path+"/"))
-	if err != nil {
-		d.Reusable, d.Unreplicated = "", unknownErr[[]string](err)
+	d.Reusable, d.Unreplicated = "", nil
+	if !s.Data.Known() {
 		return
 	}
-	d.Reusable, d.Unreplicated = r.reusableCopy(d, files), known(files.unreplicated())
+	if files, err := r.listData(d.Dir); err == nil {
+		d.Reusable, d.Unreplicated = r.reusableCopy(d, files), files.unreplicated()
+	}
 }
 
 func (r *reader) data(dir Part[DataDir]) Part[Data] {

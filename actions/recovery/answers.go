@@ -103,6 +103,7 @@ type stepEnded struct {
 	name    string // of its node
 	covers  []steps.Order
 	result  actions.Result
+	copies  bool // its first task was a copy of the data
 	givenUp bool // its node was, when it ended
 	ownHold bool // if its node is held now, this step has done that, and not because a choice was open
 }
@@ -124,7 +125,7 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 		delete(c.Words, nowWord)
 	}
 	// The copy counts even if a later task has failed.
-	if done := e.result.Steps; e.Action == service.ForceSSTWithCopy && len(done) > 0 && done[0].Stage == actions.Done {
+	if done := e.result.Steps; e.copies && len(done) > 0 && done[0].Stage == actions.Done {
 		c.Copied[e.Node] = at
 	}
 	c.ownHolds[e.Node] = c.ownHolds[e.Node] || e.ownHold
@@ -160,6 +161,8 @@ func (e stepEnded) noteDone(c *Choices, at time.Time) {
 		c.OthersStopped = c.OthersStopped || !c.Words[allStoppedWords].At.IsZero()
 		maps.DeleteFunc(c.Words, func(_ string, d Declaration) bool { return !d.Dead })
 	case e.Action == service.Start:
+		delete(c.Words, loss.DiscardWords(e.name))
+		delete(c.Copied, e.Node)
 		delete(c.Way, e.Node)
 		delete(c.IgnoredStop, e.Node)
 		delete(c.Words, loss.LiftWords)

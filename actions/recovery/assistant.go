@@ -246,8 +246,8 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	a.store(told)
 	ended := stepEnded{Order: o, covers: m.Covers, result: result, givenUp: a.Runner.Latest().GivenUp(o.Node)}
 	ended.ownHold = !wasHeld && !asksForSide(m.Instead)
-	if replaces(o) {
-		ended.name = m.Plan.Steps[0].Name
+	if replaces(o) || o.Action == service.Start {
+		ended.name, ended.copies = m.Plan.Steps[0].Name, service.Copies(m.Plan)
 	}
 	a.remember(ended)
 	a.failed = a.failed.after(o, result)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
@@ -58,13 +59,17 @@ func TestASurvivorIsStoppedForANewHistoryOnlyIfItStartsAgain(t *testing.T) {
 func TestANodeWhoseWritesAreInTheNewHistoryIsNotAskedAbout(t *testing.T) {
 	before := allCrashed()
 	contained := newWorld(before.Evidence).containedIn("db2:3306")
-	for seqno, want := range map[int64]string{1003: "apart act force-sst db3", 1004: "apart act force-sst-copy db3"} {
+	for seqno, want := range map[int64]loss.Kind{1003: loss.Behind, 1004: loss.Writes} {
 		w := oneStopped()
 		w.running(1)
 		w.crashed(3, seqno)
 		w.pastSplit("db3:3306")
 		w.Choices.contained = contained
-		expect(t, want, w.next(), want)
+		expect(t, "its data is kept", w.next(), "apart act force-sst-copy db3")
+		world := newWorld(w.Evidence)
+		if got := newRejoin(world).loss(world.find("db3:3306")); got.Kind != want {
+			t.Errorf("at seqno %d: got %+v, want kind %d", seqno, got, want)
+		}
 	}
 	delete(before.Logs, "db3:3306")
 	if _, ok := newWorld(before.Evidence).containedIn("db2:3306")["db3:3306"]; ok {

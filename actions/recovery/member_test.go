@@ -67,9 +67,9 @@ func TestASingleNode(t *testing.T) {
 		},
 		{
 			"it rejoins by SST", oneStopped(), func(t fixture) { t.crashed(3, 5) }, "stopped act start db3: SST",
-			[]string{risk.None},
+			nil,
 		},
-		{"only its data proves that", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped ask position: (db3)", nil},
+		{"also after a clean stop", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped act start db3: SST", nil},
 		{"it crashed", oneStopped(), func(t fixture) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
 		{"it crashed and is ahead", oneStopped(), func(t fixture) { t.crashed(3, 1004) }, "contested ask side: left-behind (db1 db2 db3)", []string{"ahead of the group at 1000"}},
 		{"it is of another history", oneStopped(), func(t fixture) { t.crashed(3, 10).Recovered.UUID = foreign }, "contested ask side", []string{"its history is " + foreign}},

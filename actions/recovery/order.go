@@ -87,7 +87,7 @@ func (w *world) hostOrder(o steps.Order) actions.HostOrder {
 	return actions.HostOrder{
 		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
 		Attempts: w.Attempts, Logs: w.Logs, Copied: n.copied, Contained: n.contained,
-		Hold: n.startedByOther || w.wouldJoinLosers(n),
+		Discard: w.declared(loss.DiscardWords(n.Name)), Hold: n.startedByOther || w.wouldJoinLosers(n),
 	}
 }
 

@@ -235,16 +235,12 @@ func describeTransfer(kind galera.Prospect, forecast string) string {
 	return "It gets an " + forecast + "."
 }
 
-// startForSST returns the ordinary start m only if it is proven that its SST loses nothing.
+// startForSST returns the ordinary start m, which keeps a copy first, for a node that has no write-sets of its own.
+// Any other node is given no chance of an IST.
 func (j *rejoin) startForSST(n *node, m steps.Move) *steps.Move {
-	switch lost := j.loss(n); {
-	case lost.Kind == loss.Unrecovered && n.reading.StartFailure == nil:
-		return j.askPosition([]*node{n}, n.Name+" may need an SST. Only the position of its data can prove that "+
-			"nothing is lost.")
-	case lost.Kind != loss.Nothing:
+	lost := j.loss(n)
+	if lost.Kind != loss.Empty && lost.Kind != loss.Behind {
 		return j.replaceData(n, n.Name+" needs an SST, or may need one, which replaces all its data with a donor's.")
-	default:
-		m.Will, m.Lost = append(m.Will, whyNoLoss(n, lost)), noLoss()
 	}
 	if ask := j.askDonorSize(); ask != nil {
 		return ask
@@ -252,7 +248,11 @@ func (j *rejoin) startForSST(n *node, m steps.Move) *steps.Move {
 	if m.Code == string(galera.ProspectUnknown) {
 		m.Title = "Start " + n.Name + "; IST or SST is not known yet"
 	}
-	return j.act(steps.Order{Node: n.ID, Action: service.Start}, m)
+	order := steps.Order{Node: n.ID, Action: service.Start}
+	if j.goesWithoutCopy(n, &m, lost) {
+		return j.act(order, m)
+	}
+	return j.actWithCopy(order, m, lost)
 }
 
 // whyClaimIsApart says why the position in the grastate.dat of a node without a usable one is not of the group's history,

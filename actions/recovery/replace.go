@@ -39,22 +39,13 @@ func (j *rejoin) replaceData(n *node, means string) *steps.Move {
 			"if something else is wrong, it will say so now.")
 	}
 	order := steps.Order{Node: n.ID, Action: service.ForceSST}
-	m := steps.Move{
-		Title: "Let " + n.Name + " rejoin by SST", Found: rowsOf([]*node{n}), Means: means, GivesUp: []string{n.ID},
-	}
+	m := steps.Move{Title: "Let " + n.Name + " rejoin by SST", Found: rowsOf([]*node{n}), Means: means}
 	if line := n.ownLine; line.counted {
 		m.Found = append(m.Found, row(n.Name, "own writes", line.text))
 	}
-	lost := j.loss(n)
-	switch {
-	case lost.Kind == loss.Nothing:
-		m.Will, m.Lost, m.GivesUp = []string{whyNoLoss(n, lost)}, noLoss(), nil
-	case n.copied:
-		m.Lost = []string{j.describeLoss(n, lost) + " The earlier copy of its data keeps them."}
-	case j.declared(loss.DiscardWords(n.Name)):
-		m.Lost = []string{j.describeLoss(n, lost) + " " + noCopy}
-	default:
-		return j.replaceWithCopy(n, m, lost)
+	if lost := j.loss(n); !j.goesWithoutCopy(n, &m, lost) {
+		m.Title = "Keep a copy of the data of " + n.Name + ", and let it rejoin by SST"
+		return j.actWithCopy(steps.Order{Node: n.ID, Action: service.ForceSSTWithCopy}, m, lost)
 	}
 	if broken {
 		order.Action = service.ForceSSTAnew
@@ -67,8 +58,27 @@ func (j *rejoin) replaceData(n *node, means string) *steps.Move {
 	return j.act(order, m)
 }
 
-// replaceWithCopy is the default wherever nothing is proven. Doing without the copy takes typed words.
-func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps.Move {
+// goesWithoutCopy adds to a move what its SST puts at stake, and reports whether it need not make a copy first.
+func (j *rejoin) goesWithoutCopy(n *node, m *steps.Move, lost loss.Verdict) bool {
+	if lost.Kind == loss.Empty {
+		m.Will = append(m.Will, "No copy of "+n.Name+" is kept, since "+lost.Why+".")
+		return true
+	}
+	m.GivesUp = []string{n.ID}
+	switch {
+	case n.copied:
+		m.Lost = []string{j.describeLoss(n, lost) + " The earlier copy of its data keeps them."}
+	case j.declared(loss.DiscardWords(n.Name)):
+		m.Lost = []string{j.describeLoss(n, lost) + " " + noCopy}
+	default:
+		return false
+	}
+	return true
+}
+
+// actWithCopy is the default for every node that has a database. Doing without the copy takes typed words.
+func (j *rejoin) actWithCopy(order steps.Order, m steps.Move, lost loss.Verdict) *steps.Move {
+	n := j.find(order.Node)
 	words, atStake := loss.DiscardWords(n.Name), j.describeLoss(n, lost)
 	risk := atStake + " " + noCopy
 	decline := &steps.Move{
@@ -82,17 +92,17 @@ func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *step
 			Need: steps.NeedWords, Words: words, Answers: []string{words}, Risk: risk, Text: "do without a copy",
 		},
 	}
-	m.Title = "Keep a copy of the data of " + n.Name + ", and let it rejoin by SST"
 	m.Lost = []string{atStake + " The copy of its data keeps them."}
-	next := j.act(steps.Order{Node: n.ID, Action: service.ForceSSTWithCopy}, m)
+	next := j.act(order, m)
 	switch {
 	case next.Kind == steps.Act && next.Node == n.ID:
 		next.Instead = decline
 	case next.Kind == steps.Refused && slices.Contains(copyRefusals, next.Code):
 		next.Will, next.Lost, next.GivesUp, next.Question = decline.Will, decline.Lost, decline.GivesUp, decline.Question
 		next.Node = n.ID
-		const elsewhere = "To copy the data to another disk, run: galeratop recover --copy-dir DIRECTORY"
-		next.Will = slices.Insert(next.Will, 0, elsewhere)
+		next.Will = slices.Insert(next.Will, 0, copyElsewhere)
+	case next.Question != nil && next.Question.Words == words: // an ordinary start asks for them itself
+		next.Will, next.Lost, next.GivesUp = slices.Insert(decline.Will, 0, copyElsewhere), decline.Lost, decline.GivesUp
 	}
 	return next
 }
@@ -100,11 +110,10 @@ func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *step
 // copyRefusals are the codes that refuse only the copy.
 var copyRefusals = []string{"no-room-for-copy", "size-unknown"}
 
-const noCopy = "Without a copy of its data, the SST destroys them."
-
-func whyNoLoss(n *node, lost loss.Verdict) string {
-	return "An SST is safe for " + n.Name + ", since " + lost.Why + "."
-}
+const (
+	noCopy        = "Without a copy of its data, the SST destroys them."
+	copyElsewhere = "To copy the data to another disk, run: galeratop recover --copy-dir DIRECTORY"
+)
 
 // describeLoss says what the cluster will not have after the SST. A sentence that follows may call that "them".
 func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
@@ -115,7 +124,7 @@ func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
 	case loss.Writes:
 		text = n.uniqueWrites(j.snapshot.Partings)
 	}
-	if tables := n.reading.State.Data.Value.Unreplicated.Value; len(tables) > 0 {
+	if tables := n.reading.State.Data.Value.Unreplicated; len(tables) > 0 {
 		text += " The rows of " + phrase.Some(tables) + " may exist only on " + n.Name + "."
 	}
 	return text

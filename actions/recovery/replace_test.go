@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,7 +49,7 @@ func (t fixture) outvote(i int, line string) {
 	t.node(i).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: line}
 }
 
-func TestDataIsReplacedWithoutACopyOnlyOnProof(t *testing.T) {
+func TestAnSSTIsForcedUnlessTheClusterHasAllWriteSetsOfTheNode(t *testing.T) {
 	const withCopy = "stopped act force-sst-copy db3"
 	for name, c := range map[string]struct {
 		change func(fixture)
@@ -69,6 +70,35 @@ func TestDataIsReplacedWithoutACopyOnlyOnProof(t *testing.T) {
 		w.crashed(3, 5)
 		c.change(w)
 		expect(t, name, w.next(), c.want)
+	}
+}
+
+func TestAnSSTKeepsEveryDatabase(t *testing.T) {
+	for _, empty := range []bool{false, true} {
+		w := oneStopped()
+		w.crashed(3, 5).State.Empty = empty
+		m := w.next()
+		if m.Kind != steps.Act || service.Copies(m.Plan) == empty || slices.Contains(m.Lost, risk.None) {
+			t.Errorf("empty is %v: want one step that copies any database and promises nothing: %s", empty, moveText(m))
+		}
+	}
+}
+
+func TestAnOrdinaryStartWithoutACopyTakesWords(t *testing.T) {
+	for _, room := range []int64{60 << 30, 1 << 30} {
+		w := oneStopped()
+		w.crashed(3, 5).State.Data.Value.ParentDisk.Free = room
+		ask := w.next()
+		if ask.Kind == steps.Act {
+			ask = ask.Instead
+		}
+		if ask == nil || ask.Question == nil || ask.Question.Words != loss.DiscardWords("db3") {
+			t.Fatalf("with %d bytes free, the words are not asked: %s", room, moveText(w.next()))
+		}
+		w.declare(ask.Question.Words)
+		if m := w.next(); m.Kind != steps.Act || service.Copies(m.Plan) {
+			t.Errorf("with %d bytes free, want a start without a copy: %s", room, moveText(m))
+		}
 	}
 }
 
@@ -149,7 +179,7 @@ func TestDamageIsNotCopied(t *testing.T) {
 
 	w := needsSST(2)
 	w.Readings["db3:3306"].State.Options.Value.Values["wsrep_sst_donor"] = "db1"
-	expect(t, "a sound donor is named", w.next(), "stopped act force-sst-copy db3")
+	expect(t, "a sound donor is named", w.next(), "stopped act start db3: SST")
 
 	w = needsSST(2)
 	w.crashed(3, 990)

@@ -85,7 +85,7 @@ type View struct {
 	Attempts map[string]*actions.Attempt // the runner's
 	Logs     map[string]*apart.Log       // the runner's
 	Mended   string                      // ID of the failed start after which the operator said to continue
-	Declared []string                    // the phrases that the operator has typed about load balancers
+	Declared []string                    // the phrases that the operator has typed
 
 	copies   alter.Copies  // the table of an index change
 	atOnce   *alter.AtOnce // nil if there is no forecast
@@ -298,7 +298,7 @@ func (t *progress) bringUp() Move {
 		return *m
 	}
 	m := t.hostAction(id)
-	if m.Kind == Wait {
+	if m.Kind == Wait && m.Waiver == nil {
 		return t.waitForRecovery(m.Code, m.Why)
 	}
 	m.maySST = m.Kind == Act && id == service.Start && t.mayNeedSST()
@@ -385,6 +385,9 @@ func (t *progress) whenQuiet(m Move) Move {
 	return m
 }
 
+// copyRefusals are the codes of a start whose copy of the data cannot be made, or would not be whole.
+var copyRefusals = []string{"no-room-for-copy", "size-unknown", "data-unknown", "data-outside"}
+
 // hostAction returns the move for an action on the node's host.
 func (t *progress) hostAction(id string) Move {
 	o := t.hostOrder(id)
@@ -393,6 +396,9 @@ func (t *progress) hostAction(id string) Move {
 		if declared, err := actions.Declare(t.Snapshot, t.Session, p, typed.Fixed); err == nil {
 			p = declared
 		}
+	}
+	if slices.Contains(copyRefusals, p.RefusalCode()) {
+		return t.actOrAsk(t.declare(p))
 	}
 	return t.act(p)
 }

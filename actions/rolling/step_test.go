@@ -96,3 +96,23 @@ func TestTheRestartCoversNoSST(t *testing.T) {
 		}
 	}
 }
+
+func TestAnSSTWithoutRoomForTheCopyWaitsForTheWordsThatDiscard(t *testing.T) {
+	st := newFixture()
+	st.addRun(service.Stop, "db3", "done", time.Minute)
+	st.stop()
+	st.Readings[2].State.Data.Value = host.Data{Dir: "/var/lib/mysql", Size: 1 << 30}
+	for _, n := range st.Snapshot.Nodes {
+		if n.Up() {
+			n.Sample.Status.Set("wsrep_local_cached_downto", "999999")
+		}
+	}
+	m := st.next(t)
+	if m.Code != "no-room-for-copy" || m.Waiver == nil {
+		t.Fatalf("want a wait that words can end: %+v", m)
+	}
+	st.Declared = []string{m.Waiver.Words}
+	if m = st.next(t); m.Kind != Act || service.Copies(m.Plan) {
+		t.Errorf("want a start without a copy: %+v", m)
+	}
+}

@@ -41,6 +41,12 @@ var copyTask = func() task {
 	return t
 }()
 
+// Copies reports whether the first step of a plan copies the data that its start may replace.
+func Copies(p *actions.Plan) bool {
+	subject, ok := p.Subject.(*hostSubject)
+	return ok && subject.row.copies
+}
+
 // nothingOutside requires that a copy has all the data, or that a person has taken care of the rest.
 func nothingOutside(c *hostCase) actions.Check {
 	const text = "the copy has all its data"

@@ -296,7 +296,7 @@ func describeSST(c *hostCase, p *actions.Plan) {
 		risk.Add(p, "What is left of the old data becomes unreadable for good.")
 	}
 	c.describeLoss(p)
-	if last := prose.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == loss.Nothing {
+	if last := prose.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == loss.Empty {
 		say(p, last)
 	} else {
 		risk.Add(p, last)

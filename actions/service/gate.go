@@ -16,8 +16,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Every start that may become an SST passes this gate. There will always be a state that nobody has thought of, so it
-// asks for proof that nothing is lost, and otherwise for a copy.
+// Every start that may become an SST passes this gate. Nothing can prove that a node has no rows of its own, so it
+// asks for a copy of every data directory that has a database.
 
 // gateChecks prove effect.DataSafe.
 var gateChecks = []hostCheck{joinsAsAnnounced, donorSound, dataKept, writesSaved}
@@ -57,7 +57,10 @@ func (c *hostCase) announce() {
 	switch {
 	case c.lacksPosition():
 		subject.announcedSST, row.recovers, row.tasks = false, true, []task{recoverTask, start}
-	case c.mayUndoData() && c.loss().Kind != loss.Nothing && !subject.order.Copied:
+	case c.needsCopy():
+		if subject.noCopy = c.copyObstacle(); subject.noCopy != nil {
+			break
+		}
 		row.copies, row.tasks = true, []task{securing(copyTask), start}
 		row.lastChecks = append([]hostCheck{dataKnown}, copyChecks...)
 		row.describe = func(c *hostCase, p *actions.Plan) {
@@ -66,6 +69,24 @@ func (c *hostCase) announce() {
 		}
 	}
 	subject.row = &row
+}
+
+// needsCopy reports whether an ordinary start has to begin with a copy of the data.
+func (c *hostCase) needsCopy() bool {
+	if order := &c.subject.order; order.Copied || order.Discard {
+		return false
+	}
+	return c.mayUndoData() && c.loss().Kind != loss.Empty
+}
+
+// copyObstacle returns the failed check that rules out a copy, or nil.
+func (c *hostCase) copyObstacle() *actions.Check {
+	for _, check := range []hostCheck{dataKnown, roomForCopy} {
+		if found := check(c); found.Verdict != actions.Met {
+			return &found
+		}
+	}
+	return nil
 }
 
 // gatePassed reports whether the first task has dealt with the node's data, or has yet to show its position.
@@ -109,7 +130,7 @@ func donorSound(c *hostCase) actions.Check {
 	return found
 }
 
-// dataKept requires proof that nothing is lost, or a copy.
+// dataKept requires a copy of the data, or the words that discard it.
 func dataKept(c *hostCase) actions.Check {
 	const text = "no data is replaced that is nowhere else"
 	v := c.loss()
@@ -118,12 +139,15 @@ func dataKept(c *hostCase) actions.Check {
 		return actions.Require(true, text, "decided with another step")
 	case !c.mayUndoData():
 		return actions.Require(true, text, "it needs no SST")
-	case v.Kind == loss.Nothing:
+	case v.Kind == loss.Empty:
 		return actions.Require(true, text, v.Why)
 	case c.subject.row.copies || c.subject.order.Copied:
 		return actions.Require(true, text, "a copy is kept, since "+v.Why)
 	}
 	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(loss.CodeNoCopy)
+	if obstacle := c.subject.noCopy; obstacle != nil {
+		found = *obstacle
+	}
 	harm := prose.Join("All that only "+c.node.Name+" has is lost, except the writes that are saved from its "+
 		"gcache.", c.ownTables())
 	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: harm, Deliberate: true}}
@@ -150,8 +174,8 @@ func writesSaved(c *hostCase) actions.Check {
 // describeLoss says what the plan's SST costs.
 func (c *hostCase) describeLoss(p *actions.Plan) {
 	switch v := c.loss(); v.Kind {
-	case loss.Nothing:
-		say(p, c.node.Name+" loses nothing, since "+v.Why+".")
+	case loss.Empty:
+		say(p, "No copy of "+c.node.Name+" is kept, since "+v.Why+".")
 		return
 	case loss.Writes:
 		risk.AddLoss(p, "Writes that only "+c.node.Name+" has are lost.")
@@ -170,7 +194,7 @@ func (c *hostCase) describeLoss(p *actions.Plan) {
 
 // ownTables names the tables that Galera does not replicate, or returns "".
 func (c *hostCase) ownTables() string {
-	tables := c.state().Data.Value.Unreplicated.Value
+	tables := c.state().Data.Value.Unreplicated
 	if len(tables) == 0 {
 		return ""
 	}

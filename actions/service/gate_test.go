@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -31,6 +32,30 @@ func TestAnOrdinaryStartDoesFirstWhatTheGateAsksFor(t *testing.T) {
 		m.state(1).Backup = c.restored
 		if p := m.plan(actions.Session{}, Start); p.Refusal() != "" || !strings.HasPrefix(p.Steps[0].Text, c.first) {
 			t.Errorf("%s: %s, %+v", name, actiontest.RefusalText(p), p.Steps)
+		}
+	}
+}
+
+func TestAStartNeedsRoomForTheCopyAndTheSSTOrTheWordsThatDiscard(t *testing.T) {
+	for name, c := range map[string]struct {
+		own, donor, copyDisk int64 // in GiB; 60 are free of 100
+		want                 string
+	}{
+		"both fit":                    {20, 40, 100, ""},
+		"the copy does not":           {59, 20, 100, "no-room-for-copy"},
+		"each fits, but not both":     {20, 59, 100, "no-room-for-copy"},
+		"the copy is on another disk": {20, 59, 500, ""},
+	} {
+		m := newMachines()
+		m.stop(1, 50)
+		m.state(1).Data.Value.Size, m.state(1).Data.Value.ParentDisk.Size = c.own<<30, c.copyDisk<<30
+		m.state(2).Data.Value.Size, m.state(3).Data.Value.Size = c.donor<<30, c.donor<<30
+		if code := m.plan(actions.Session{}, Start).RefusalCode(); code != c.want {
+			t.Errorf("%s: refused as %q, want %q", name, code, c.want)
+		}
+		m.declared = []string{loss.DiscardWords("db1")}
+		if p := m.plan(actions.Session{}, Start); p.Refusal() != "" || Copies(p) != (c.want == "") {
+			t.Errorf("%s: want a start, with a copy if that fits: %s, %+v", name, actiontest.RefusalText(p), p.Steps)
 		}
 	}
 }

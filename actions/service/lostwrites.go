@@ -100,7 +100,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	if w.hasOwnWrites() && w.node.Up() { // the sample is from before the stop
 		kind = loss.Writes
 	}
-	needless := kind == loss.Nothing || kind == loss.Restored
+	needless := slices.Contains([]loss.Kind{loss.Empty, loss.Behind, loss.Restored}, kind)
 	saveDone := r.Saved || w.subject.order.Copied
 	if saveDone || needless || r.State.Server.Value.Running {
 		return nil

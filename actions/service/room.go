@@ -50,7 +50,35 @@ func roomForCopy(c *hostCase) actions.Check {
 	bytes += data.Value.ElsewhereSize
 	free := data.Value.ParentDisk.Free
 	found := fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), sizeText(bytes, measured))
-	return actions.Require(free >= preflight.WithMargin(bytes), text, found).RefusedAs("no-room-for-copy")
+	need := bytes
+	if growth := c.growthBySST(); growth > 0 {
+		need += growth
+		found += ", and the SST brings " + phrase.Bytes(growth) + " more than it replaces"
+	}
+	return actions.Require(free >= preflight.WithMargin(need), text, found).RefusedAs("no-room-for-copy")
+}
+
+// growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy. The SST
+// frees the room of the data that it replaces. File systems of the same size are taken for the same one.
+func (c *hostCase) growthBySST() (bytes int64) {
+	state := c.state()
+	otherDisk := state.Disk.Known() && state.Disk.Value.Size != state.Data.Value.ParentDisk.Size
+	if otherDisk || !c.subject.announcedSST {
+		return 0
+	}
+	own, _, _ := dataSize(c.reading())
+	chosen := c.forecast().Donor
+	for _, donor := range c.Others((*model.Node).Synced) {
+		theirs, measured, _ := dataSize(c.subject.Reading(donor.ID))
+		if !measured {
+			continue
+		}
+		if donor.ID == chosen {
+			return max(theirs-own, 0)
+		}
+		bytes = max(bytes, theirs-own)
+	}
+	return bytes
 }
 
 func sizeText(bytes int64, measured bool) string {

@@ -94,6 +94,8 @@ type hostSubject struct {
 	// announcedSST is set if the plan has said from the start that its node may get an SST.
 	announcedSST bool
 	byBackup     bool // that SST uses sst.Method, and not the configured one
+	// noCopy is the failed check for which an ordinary start keeps no copy, or nil.
+	noCopy *actions.Check
 
 	mutex       sync.Mutex
 	readings    map[string]*actions.Reading // the newest, by node

@@ -12,13 +12,13 @@ import (
 // Kind is what only the node has.
 type Kind uint8
 
-// Only Nothing is proven.
+// No kind but Empty spares the copy: rows that were written with wsrep_on=OFF leave no trace.
 const (
-	Unknown     Kind = iota
-	Unrecovered      // nothing speaks against the node, but its position has to come from its data
-	Restored         // older data that somebody has put there
-	Writes           // write-sets that the cluster may lack
-	Nothing
+	Unknown  Kind = iota
+	Restored      // older data that somebody has put there
+	Writes        // write-sets that the cluster may lack
+	Behind        // the cluster has all its write-sets, so none need saving
+	Empty         // it has no database
 )
 
 // Verdict is a kind with its evidence, as a clause about the node.
@@ -45,34 +45,15 @@ func UnsavedWords(name string) string { return "skip the unsaved writes of " + n
 
 // Of judges the node of an order. r is the reading of its host.
 func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
-	v := ofHistory(s, o, r)
-	if v.Kind != Nothing || r.State.Empty {
-		return v
-	}
-	// A position says nothing about these.
-	switch tables := r.State.Data.Value.Unreplicated; {
-	case !tables.Known():
-		return Verdict{Unknown, "its files cannot be listed: " + tables.Unknown}
-	case len(tables.Value) > 0:
-		return Verdict{Unknown, "it has tables that Galera does not replicate"}
-	}
-	if binlog, set := r.State.Options.Value.Values["log_bin"]; set && binlog != "0" {
-		v.Why += "; only its binary logs are deleted"
-	}
-	return v
-}
-
-// ofHistory judges what Galera replicates.
-func ofHistory(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
 	n, log := s.Node(o.Node), o.Logs[o.Node]
 	at := positionOf(n, r)
 	differs := apart.Why(s, n.ID, at)
 	givenUp := slices.Contains(o.Losers, n.ID) || HasDiverged(s, n.ID)
 	switch restored := WhyRestored(r, log); {
 	case r.State.Empty:
-		return Verdict{Nothing, "there is no database in its data directory"}
+		return Verdict{Empty, "there is no database in its data directory"}
 	case o.Contained:
-		return Verdict{Nothing, "the cluster was bootstrapped from a later point of its history"}
+		return Verdict{Behind, untraceable}
 	case r.IncompleteSST():
 		return Verdict{Unknown, "a state transfer to it never finished"}
 	case restored != "":
@@ -86,8 +67,10 @@ func ofHistory(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verd
 	case differs != "":
 		return Verdict{Unknown, differs}
 	}
-	return prove(s, n, o.Logs, r)
+	return byLogs(s, n, o.Logs, r)
 }
+
+const untraceable = "writes that bypass Galera leave no trace"
 
 // HasDiverged reports whether a node is on a side of a divergence that a person has not chosen to keep.
 func HasDiverged(s *model.Snapshot, id string) bool {
@@ -96,8 +79,8 @@ func HasDiverged(s *model.Snapshot, id string) bool {
 	return undecided || s.GivenUp(id)
 }
 
-// prove looks for the proof that a node's data is an earlier point of the cluster's history.
-func prove(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *actions.Reading) Verdict {
+// byLogs tells whether the error logs place a node's position in the cluster's history.
+func byLogs(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *actions.Reading) Verdict {
 	log, at := logs[n.ID], r.Position()
 	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == apart.Shared }
 	switch {
@@ -105,22 +88,16 @@ func prove(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *acti
 		return Verdict{Unknown, "its server still runs"}
 	case isDamaged(n, r):
 		return Verdict{Unknown, "its data is damaged"}
-	case slices.ContainsFunc(s.Members().Nodes, func(o *model.Node) bool { return o.Synced() && o.Flaws != nil }):
-		return Verdict{Unknown, "the data of a possible donor is damaged, or differs"}
 	case log == nil:
 		return Verdict{Unknown, "its error log cannot be read"}
 	case log.ZeroUUIDView != nil:
 		return Verdict{Unknown, "it was Primary by itself, in a cluster without a history"}
 	case log.Unreplicated:
 		return Verdict{Unknown, "its server has taken clients without Galera"}
-	case r.Recovered == nil && !at.Exact() && log.Traced():
-		return Verdict{Unrecovered, "its position has not been recovered"}
-	case !at.HasHistory() || !slices.ContainsFunc(s.Nodes, shares):
+	case !at.Exact() || !slices.ContainsFunc(s.Nodes, shares):
 		return Verdict{Unknown, "no error log proves that the cluster has all its writes"}
-	case r.Recovered == nil:
-		return Verdict{Unrecovered, "only grastate.dat tells its position"}
 	}
-	return Verdict{Nothing, "its data is at an earlier point of the cluster's history"}
+	return Verdict{Behind, untraceable}
 }
 
 func isDamaged(n *model.Node, r *actions.Reading) bool {
