@@ -58,8 +58,8 @@ func roomForCopy(c *hostCase) actions.Check {
 	return actions.Require(free >= preflight.WithMargin(need), text, found).RefusedAs("no-room-for-copy")
 }
 
-// growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy. The SST
-// frees the room of the data that it replaces. File systems of the same size are taken for the same one.
+// growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy.
+// The SST frees the room of the data that it replaces. File systems of the same size are taken for the same one.
 func (c *hostCase) growthBySST() (bytes int64) {
 	state := c.state()
 	otherDisk := state.Disk.Known() && state.Disk.Value.Size != state.Data.Value.ParentDisk.Size
