@@ -118,7 +118,7 @@ var requestOf = map[string]string{
 	"transactions": "INNODB_TRX", "files": "transaction_registry", "clock": "AS CLOCK", "tallies": "'Open_tables'",
 	"scheduled-events": "EVENT_SCHEMA", "grants": "SHOW GRANTS", "other-engines": "table_lock_waits",
 	"managers": "defaults", "error-log": "date +%z", "host-usage": "/proc/meminfo",
-	"binary-logs": "SHOW MASTER STATUS",
+	"binary-logs": "SHOW MASTER STATUS", "kept-copies": "readlink -f",
 }
 
 func TestNoSourceIsMissedInSilence(t *testing.T) {

@@ -51,6 +51,7 @@ var proofs = map[string]needs{
 	"host-wait":               {harm.Kill: "child process", harm.Restart: hung},
 	"clients-wait":            {harm.Kill: "longest wait", harm.Restart: "pauses the writers"},
 	"disk-full":               {harm.Restart: "waiting for space", harm.Remove: "waiting for space"},
+	"copy-kept":               {harm.Remove: "copy"},
 	"no-room":                 {harm.Remove: "df of the data directory"},
 	"certification-hung":      {harm.Restart: "longest wait"},
 	"zombie":                  {harm.Restart: "wsrep_last_committed"},

@@ -164,6 +164,14 @@ func TestWhatPreflightHasFoundIsTheCauseOfAFailedStart(t *testing.T) {
 	}
 }
 
+func TestACopyFromBeforeAnSSTIsANotice(t *testing.T) {
+	kept := clue.KeptCopy{Path: "/var/lib/mysql.galeratop-20260102T030405Z", Size: 20 << 30}
+	s := watchSeconds(5, func(_ int, nodes []*model.Node) { nodes[1].Found.Copies = []clue.KeptCopy{kept} })[4]
+	if f := findingOf(s, "copy-kept"); f == nil || f.Level != model.LevelNotice || len(f.Evidence) != 1 {
+		t.Errorf("want a notice that lists the copy: %+v", s.Findings)
+	}
+}
+
 func TestWhatTheRoutineChecksFindIsAWarning(t *testing.T) {
 	disk := clue.Limit{Of: clue.Room, Used: 99 << 30, Most: 100 << 30, In: clue.Dir{Variable: "datadir", Path: "/srv/db"}}
 	fault := clue.Start{Text: "would fail in an SST: this host has no socat", Do: []string{"Install it."}}

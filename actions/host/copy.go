@@ -2,6 +2,7 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path"
 	"regexp"
@@ -131,15 +132,26 @@ func (r *reader) firstDifference(files listing, elsewhere []string, copyDir stri
 }
 
 // copies returns the copies beside a data directory, the oldest first.
-func (r *reader) copies(dir string) (all []string) {
-	names, _ := r.exec(Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
+func (r *reader) copies(dir string) (all []string, err error) {
+	names, err := r.exec(Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
 	for name := range strings.SplitSeq(names, "\n") {
 		if found := copyForm.FindStringSubmatch(path.Join(path.Dir(dir), name)); found != nil && found[1] == dir {
 			all = append(all, found[0])
 		}
 	}
 	slices.Sort(all)
-	return all
+	return all, err
+}
+
+// KeptCopies returns the copies beside Facts.DataDir, the oldest first. Their paths need no quoting.
+func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]string, error) {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	resolved, err := r.run("readlink", "-f", path.Clean(facts.DataDir))
+	if err != nil {
+		return nil, err
+	}
+	all, err := r.copies(strings.TrimSpace(resolved))
+	return slices.DeleteFunc(all, func(dir string) bool { return !dirForm.MatchString(dir) }), err
 }
 
 // reusableCopy returns the newest copy if it has all of the data as it is now, and else "".

@@ -105,7 +105,7 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 		return unknown[Data](why)
 	}
 	d.copyDir, d.CopyFault = r.copyDir(d.Dir)
-	copies := r.copies(d.copyStem())
+	copies, _ := r.copies(d.copyStem()) // without the list, a new copy is made
 	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
 		d = *before
 		d.Copies = copies

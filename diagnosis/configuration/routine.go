@@ -41,6 +41,11 @@ var routineRules = []rule.Rule{
 		Source: "seen on MariaDB 10.11", Find: findTimeZones,
 		Reads: []string{"time-zone"},
 	},
+	{
+		ID: "copy-kept", Level: model.LevelNotice, Kind: model.KindStanding,
+		Source: "the copy that galeratop makes before an SST", Find: findKeptCopies,
+		Reads: []string{"kept-copies"},
+	},
 }
 
 func findRunningOut(v *rule.View) (out []model.Finding) {

@@ -33,6 +33,7 @@ type Found struct {
 	Zone        *Zone          `json:"-"`
 	StartFaults []Start        `json:"-"` // of the next start, or of the next SST
 	Unwritable  []string       `json:"-"` // in the data directory
+	Copies      []KeptCopy     `json:"-"` // beside the data directory, the oldest first
 	Limited     []AccountLimit `json:"-"` // by galeratop, in its cluster
 
 	// These follow a symptom.

@@ -37,6 +37,7 @@ func (c *Site) Sources() []source.Source {
 		c.fileOwners(),
 		c.timeZone(),
 		c.ownLimits(),
+		c.keptCopies(),
 
 		c.reachedLimits(),
 		c.failedStart(),
