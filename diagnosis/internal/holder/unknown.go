@@ -41,7 +41,7 @@ func offerToFind(v *rule.View, n *model.Node, lock *stall.Lock, f *model.Finding
 		f.Advice = slices.Insert(f.Advice, 0, step.Step{Text: text})
 	default:
 		step.Add(f, step.Step{Text: "The server names the holder once root has run this on " + n.Name + ": " +
-			strings.Join(clue.ListLocksSQL, "; ") + ". This account lacks INSERT on mysql.plugin."})
+			strings.Join(clue.ListLocksSQL, "; ") + ". This account lacks SUPER, or INSERT on mysql.plugin."})
 	}
 	if f.Action == "" && lock.Likely == nil && lock.Stuck == nil {
 		TakeOut(v, n, f)
