@@ -216,7 +216,7 @@ func (c *findingHook) relayStderr() (stderr *os.File, finish func(), err error) 
 	done := make(chan struct{})
 	safe.Go(func() {
 		defer close(done)
-		defer said.Close()
+		defer func() { _ = said.Close() }()
 		for lines := bufio.NewReader(said); ; {
 			line, _, err := lines.ReadLine() // in parts, if it is long
 			if err != nil {

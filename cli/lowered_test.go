@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/report"
 )
 
@@ -22,6 +23,7 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 	}
 
 	hook := findingHook{settings: running("notify"), queue: make(chan findingEvent, 1)}
+	hook.values = privacy.NewValueRedactor()
 	hook.pager = newPager(&hook, "")
 	if hook.compare(s, "shop"); len(hook.queue) > 0 {
 		t.Errorf("on_finding gets %+v", <-hook.queue)

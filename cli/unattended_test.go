@@ -20,11 +20,11 @@ func TestTheWatcherOutlastsAnOutputThatFailsOrBlocks(t *testing.T) {
 			t.Setenv("XDG_STATE_HOME", t.TempDir())
 			sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 			in, out := io.Pipe()
-			defer in.Close()
 			errIn, errOut := io.Pipe() // writers of one pipe would wait for a mutex, which stops the fake clock
-			defer errIn.Close()
+			closeBoth := func() { _, _ = in.Close(), errIn.Close() }
+			defer closeBoth()
 			if fails {
-				_, _ = in.Close(), errIn.Close()
+				closeBoth()
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 			defer cancel()

@@ -71,7 +71,7 @@ func (s *Session) nameWaitedLocks(ctx context.Context, sample *model.Sample) err
 	case Broken(err):
 		return err
 	case err != nil:
-		return nil
+		return nil //nolint:nilerr // the pairs stand without the names
 	}
 	requests := map[uint64]*innodb.Wait{}
 	for i := range s.engine.Transactions {

@@ -51,7 +51,9 @@ func TestLinksAreNotListedWhileWeStopThem(t *testing.T) {
 		t.Errorf("%d listings during the STOP, want none: %v", listings.Load(), err)
 	}
 	giveUp()
-	<-answered
+	if <-answered == nil {
+		t.Error("the STOP that was given up has succeeded")
+	}
 	if err := read(t.Context()); !errors.Is(err, cost.ErrRefused) || listings.Load() != 0 {
 		t.Errorf("%d listings while the server goes on with the STOP, want none: %v", listings.Load(), err)
 	}

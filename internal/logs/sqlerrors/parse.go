@@ -40,7 +40,7 @@ func Parse(text string) *clue.Errors {
 		if fields[4] != "ERROR" || code == errNoRow || forged {
 			continue
 		}
-		looksForTable := strings.HasPrefix(statement, "SHOW CREATE TABLE `") // as ddl does
+		looksForTable := strings.HasPrefix(statement, "SHOW CREATE TABLE ") // as ddl does
 		if looksForTable || scrub.IsProbe(message) || scrub.IsProbe(statement) {
 			continue
 		}
