@@ -5,6 +5,7 @@ package faults
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,6 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -130,11 +133,11 @@ func stage(tb testing.TB, n *cluster.Node, s shape) *pileUp {
 }
 
 func (p *pileUp) wait(c *sql.Conn, statement string) {
-	const interrupted, underGalera = 1317, 1213
+	const interrupted, underGalera, killed = 1317, 1213, 1927
 	switch _, err := c.ExecContext(context.Background(), statement); {
 	case err == nil:
 		p.served.Add(1)
-	case ask.IsServerError(err, interrupted, underGalera):
+	case ask.IsServerError(err, interrupted, underGalera, killed), errors.Is(err, mysql.ErrInvalidConn):
 		p.interrupted.Add(1)
 	}
 }
