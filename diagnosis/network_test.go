@@ -92,3 +92,24 @@ func TestCommitsThatWaitForTheGroupAreNoSignOfASlowDisk(t *testing.T) {
 		t.Errorf("the wait for the group is not reported: %+v", s.Findings)
 	}
 }
+
+// A member that stands still again and again stalls the commits, and the writer measures no latency meanwhile.
+func TestCommitsThatWaitForALateMemberAreNoSignOfASlowDisk(t *testing.T) {
+	for _, late := range []bool{false, true} {
+		s := diagnosed(Rules(), 14, func(i int, db1, db2, db3 *model.Node) {
+			measured(db1, db2, db3)
+			runOn(db3, 20, inCommit, "COMMIT")
+			busyDisk(db3)
+			stuck(db3, 10, 6*time.Second)
+			if late && i%4 == 1 {
+				db1.Link = model.LinkStale
+			}
+		})
+		if f := findingOf(s, "clients-pile-up"); (f == nil) != late {
+			t.Errorf("late=%v: %+v", late, f)
+		}
+		if f := findingOf(s, "clients-wait"); late && (f == nil || !strings.Contains(f.Title, "db1")) {
+			t.Errorf("the late member is not named: %+v", s.Findings)
+		}
+	}
+}

@@ -116,7 +116,14 @@ func pilesUp(v *rule.View, n *model.Node, all int64, calm *calmPast) bool {
 	onPeers := float64(all-st.ThreadsRunning.V) / float64(max(len(v.Nodes)-1, 1))
 	earlier := calm.of(n)
 	unusual := running >= pileFactor*onPeers || earlier != nil && earlier.running.Known && running >= pileFactor*float64(earlier.running.V)
-	return unusual && !threads.Held(n) && lookAt(n).threads[ofClients].busy >= pile
+	if !unusual || threads.Held(n) {
+		return false
+	}
+	clients := lookAt(n).threads[ofClients]
+	if stalls.AwaitedBy(v, n) != nil {
+		return clients.busy-clients.committing >= pile
+	}
+	return clients.busy >= pile
 }
 
 // calmPast remembers how each node was when nothing was wrong with it.

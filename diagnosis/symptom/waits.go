@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/holder"
 	"github.com/galeratop/galeratop/diagnosis/internal/kill"
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
@@ -27,12 +28,12 @@ func findWaits(v *rule.View) []model.Finding {
 	var mainNode *model.Node
 	clients, inState := 0, map[string]int{}
 	for _, n := range v.Servers() {
-		stalls := stallsOf(v, n)
-		if len(stalls) == 0 {
+		crowds := stallsOf(v, n)
+		if len(crowds) == 0 {
 			continue
 		}
 		f.Nodes = append(f.Nodes, n.ID)
-		for _, s := range stalls {
+		for _, s := range crowds {
 			clients += len(s.Clients)
 			inState[s.State] += len(s.Clients)
 			f.Evidence = append(f.Evidence, stallEvidence(n, &s)...)
@@ -68,7 +69,17 @@ func findWaits(v *rule.View) []model.Finding {
 	if main.State == loginState {
 		explainLogins(mainNode, &f)
 	}
+	if main.Lock == "" && stalls.WantsCommit(mainNode, main.Clients[0]) {
+		nameAwaited(v, mainNode, &f)
+	}
 	return []model.Finding{f}
+}
+
+func nameAwaited(v *rule.View, n *model.Node, f *model.Finding) {
+	if late := stalls.AwaitedBy(v, n); late != nil {
+		f.Title += "; they may wait for " + late.Name
+		f.Why += " A commit waits until all members have its write-set, and " + late.Name + " has just been late."
+	}
 }
 
 // offerStep offers to end what the largest crowd waits for.

@@ -63,6 +63,12 @@ func StillStalls(v *rule.View, n *model.Node) bool {
 	return takesPart && wasLate(v, n, v.At, calmSpan)
 }
 
+// AwaitedBy returns another member that the commits of a node may be waiting for, or nil. From the node itself, that
+// looks like a wait for its own disk.
+func AwaitedBy(v *rule.View, n *model.Node) *model.Node {
+	return lists.Find(v.Nodes, func(o *model.Node) bool { return o != n && o.Sample != nil && StillStalls(v, o) })
+}
+
 // lapses returns when the group has lately dropped a node, or has waited for it.
 func lapses(v *rule.View, n *model.Node) []time.Time {
 	return distinct(v, slices.Concat(Drops(v, n), waitsFor(v, n)))
