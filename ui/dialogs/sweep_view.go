@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -152,14 +153,15 @@ func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
 	return nil
 }
 
-// keepPlan reads the plan of a statement while its copies still run, since a query rule would end that.
+// keepPlan reads the plan of a statement while its copies still run, since a query rule would end that. Nobody has
+// asked for it, so a server that EXPLAIN can crash is left alone.
 func keepPlan(s *console.Console, example *threads.Thread) tea.Cmd {
 	adviser, can := s.Opt.Inspector.(alter.Adviser)
 	if !can || example.Process == nil {
 		return nil
 	}
 	n := s.Present().Node(example.Node.ID)
-	if n == nil || n.Sample == nil {
+	if n == nil || n.Sample == nil || hazard.InExplain(&n.Sample.Server) {
 		return nil
 	}
 	ctx, question := s.Ctx, advice.Question{Node: n, Process: *example.Process, Awaits: true, Keeps: true}
