@@ -320,6 +320,9 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 			break
 		}
 	}
+	if err == nil && x.writes {
+		err = x.denial(ctx, explain+text)
+	}
 	if err == nil {
 		err = x.readPlan(ctx, explain+text)
 	}
@@ -334,6 +337,19 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 		x.Out.Grant = missingGrant(err, x.db)
 	}
 	return cmp.Or(x.s.Exec(ctx, "ROLLBACK"), x.s.Exec(ctx, dial.AsOurs))
+}
+
+// denial returns the error for a privilege that a statement lacks. Sent as it is, the statement would count as a
+// client's write that has failed.
+func (x *Explainer) denial(ctx context.Context, sql string) error {
+	if err := x.s.Exec(ctx, "SET @galeratop = "+quote.Literal(sql)); err != nil {
+		return err
+	}
+	err := x.s.Try(ctx, "PREPARE galeratop FROM @galeratop")
+	if ask.Broken(err) || missingGrant(err, x.db) != "" {
+		return err
+	}
+	return nil
 }
 
 func (x *Explainer) readPlan(ctx context.Context, sql string) error {
