@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -105,6 +106,23 @@ func TestASymptomThatLastsDoesNotBecomeAHabit(t *testing.T) {
 		}))
 		if f := findingOf(s, id); f == nil || f.Level != model.LevelWarning {
 			t.Errorf("want the warning %s, got %q", id, ids(s))
+		}
+	}
+}
+
+func TestAProcessThatStartsLateGoesByTheStoredBaseline(t *testing.T) {
+	cutting := counting(1, counted{model.CountLogins: 3, model.CountCut: 3})
+	for id, fault := range map[string]change{"statements-fail": upserting, "connections-cut": cutting} {
+		stored := findingOf(diagnosed(Rules(), 20, together(fault, lasted(60))), id).Blame.Baselines
+		for age, want := range map[time.Duration]model.Level{0: model.LevelWarning, 2 * time.Hour: model.LevelNotice} {
+			handed := slices.Clone(stored)
+			handed[0].Exceeded = handed[0].Exceeded.Add(-age)
+			s := diagnosed(Rules(), 20, together(fault, lasted(3600), func(_ int, _, b, _ *model.Node) {
+				b.Found.Baselines = handed
+			}))
+			if f := findingOf(s, id); f == nil || f.Level != want {
+				t.Errorf("%s, stored %v ago: got %q", id, age, ids(s))
+			}
 		}
 	}
 }

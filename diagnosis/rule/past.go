@@ -67,7 +67,12 @@ const (
 )
 
 // NewPast returns an empty Past.
-func NewPast() *Past { return &Past{nodes: make(map[string]*NodePast), states: workStates{}} }
+func NewPast() *Past {
+	return &Past{
+		nodes: make(map[string]*NodePast), states: workStates{},
+		Failures: newBaseline("statements-fail"), Cuts: newBaseline("connections-cut"),
+	}
+}
 
 // Node returns a node's history, never nil.
 func (p *Past) Node(id string) *NodePast {
@@ -99,8 +104,8 @@ func (p *Past) Add(s *model.Snapshot) {
 	p.Writes.update(s)
 	p.Large.update(s)
 	p.Usual.update(p, s)
-	p.Failures.expire(s.At)
-	p.Cuts.expire(s.At)
+	p.Failures.update(s)
+	p.Cuts.update(s)
 	p.Spells.update(s)
 	p.Idle.update(s)
 	p.updateDrops(s)

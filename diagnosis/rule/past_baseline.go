@@ -4,65 +4,60 @@ import (
 	"maps"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
-
-// Average is how often something has happened on a server, in how many seconds and among how many statements.
-type Average struct{ Events, Seconds, Statements float64 }
-
-// Exceeds reports whether something happens far more often than it usually does.
-func (a Average) Exceeds(usual Average) bool {
-	const bySecond, byStatement = 5, 3 // the load of a day varies less
-	return a.Events*usual.Seconds >= bySecond*usual.Events*a.Seconds ||
-		a.Events*usual.Statements >= byStatement*usual.Events*a.Statements
-}
 
 // Baseline is how often a symptom usually happens. A server's average since its start takes in a fault that lasts,
 // so it is frozen once the symptom exceeds it.
 type Baseline struct {
-	frozen map[string]frozenAverage // by node ID; a restart of the server does not end it
+	Rule   string
+	frozen map[string]clue.Baseline // by node ID; a restart of the server does not end it
 	// habit is the last average that excused the symptom. It also counts on a node that has only just got the clients.
-	habit Average
+	habit clue.Average
 }
-
-type frozenAverage struct {
-	Average
-	exceeded time.Time // when it last was
-}
-
-// frozenFor outlasts the pauses of a fault.
-const frozenFor = time.Hour
 
 // IsExceeded reports whether a node has the symptom far more often now than usually. ever is its own average.
-func (b *Baseline) IsExceeded(node string, now, ever Average) bool {
+func (b *Baseline) IsExceeded(node string, now, ever clue.Average) bool {
 	if frozen, ok := b.frozen[node]; ok {
-		ever = frozen.Average
+		ever = frozen.Usual
 	}
 	return now.Exceeds(ever) && now.Exceeds(b.habit)
 }
 
-// Note takes the figures of a node on which the symptom is proven.
-func (b *Baseline) Note(node string, at time.Time, now, ever Average) {
-	frozen, isFrozen := b.frozen[node]
+// Note takes the figures of a node on which the symptom is proven. It returns the baseline if they exceed it.
+func (b *Baseline) Note(node string, at time.Time, now, ever clue.Average) []clue.Baseline {
 	if !b.IsExceeded(node, now, ever) {
 		if len(b.frozen) == 0 && !now.Exceeds(ever) {
 			b.habit = ever
 		}
-		return
+		return nil
 	}
+	frozen, isFrozen := b.frozen[node]
 	if !isFrozen {
-		frozen.Average = ever
-		frozen.Events *= 2.0 / 3 // a rate that wavers around the threshold must not end the finding
+		frozen = clue.Baseline{Rule: b.Rule, Node: node, Usual: ever}
+		// A rate that wavers around the threshold must not end the finding.
+		frozen.Usual.Events = max(ever.Events, 0) * 2 / 3
 	}
-	if b.frozen == nil {
-		b.frozen = map[string]frozenAverage{}
-	}
-	frozen.exceeded = at
+	frozen.Exceeded = at
 	b.frozen[node] = frozen
+	return []clue.Baseline{frozen}
 }
 
-func (b *Baseline) expire(now time.Time) {
-	maps.DeleteFunc(b.frozen, func(_ string, f frozenAverage) bool { return now.Sub(f.exceeded) > frozenFor })
+// update takes over what another process has frozen, and forgets what has expired.
+func (b *Baseline) update(s *model.Snapshot) {
+	for _, n := range s.Nodes {
+		for _, stored := range n.Found.Baselines {
+			if _, known := b.frozen[n.ID]; !known && stored.Rule == b.Rule {
+				b.frozen[n.ID] = stored
+			}
+		}
+	}
+	maps.DeleteFunc(b.frozen, func(_ string, frozen clue.Baseline) bool { return frozen.Expired(s.At) })
+}
+
+func newBaseline(rule string) Baseline {
+	return Baseline{Rule: rule, frozen: map[string]clue.Baseline{}}
 }
 
 // Shift is a statement that was shown to have become harmful. The digests and Usual get used to it, so the

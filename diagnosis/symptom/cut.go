@@ -24,7 +24,6 @@ func findCutConnections(v *rule.View) []model.Finding {
 	}
 	var f model.Finding
 	var rate float64
-	grown := false
 	for _, n := range v.Servers() {
 		isHabit := func(trends) bool { return !exceeds(v, n, &v.Past.Cuts, cutCount) }
 		found := cutConnections.provenOrHabit(v, n, isHabit)
@@ -32,8 +31,7 @@ func findCutConnections(v *rule.View) []model.Finding {
 			continue
 		}
 		rate += found.rate()
-		noteProven(v, n, &v.Past.Cuts, cutCount)
-		grown = grown || !isHabit(found)
+		f.Blame.Baselines = append(f.Blame.Baselines, noteProven(v, n, &v.Past.Cuts, cutCount)...)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		f.Evidence = append(f.Evidence, rule.Reported(n, "Aborted_clients", model.N(n.Sample.Counts.CutEver).Text()))
 	}
@@ -51,7 +49,7 @@ func findCutConnections(v *rule.View) []model.Finding {
 		{Cause: "statements exceed max_allowed_packet", Check: `these lines say "Got a packet bigger than"`},
 		{Cause: "programs exit without closing their connection", Check: "the application logs no error"},
 	}
-	if !grown {
+	if f.Blame.Baselines == nil {
 		asHabit(&f)
 	}
 	return []model.Finding{f}

@@ -214,7 +214,7 @@ func findFailures(v *rule.View) []model.Finding {
 			continue
 		}
 		rate += found.rate()
-		noteProven(v, n, &v.Past.Failures, unaskedRollbacks)
+		f.Blame.Baselines = append(f.Blame.Baselines, noteProven(v, n, &v.Past.Failures, unaskedRollbacks)...)
 		habit = habit && !full && failsByHabit(v, n, found)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		digest := mostFailed(&v.Past.Node(n.ID).Counted, model.TallyDigest)

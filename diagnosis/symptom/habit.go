@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -14,16 +15,16 @@ import (
 const habitNamedWithin = 10 * time.Second
 
 // averages returns how often something happens in a span, and how often it has since the server started.
-func averages(s *model.Sample, c *model.Counts, count func(*model.Counts) int64) (now, ever rule.Average) {
-	of := func(c *model.Counts, seconds float64) rule.Average {
+func averages(s *model.Sample, c *model.Counts, count func(*model.Counts) int64) (now, ever clue.Average) {
+	of := func(c *model.Counts, seconds float64) clue.Average {
 		statements := float64(c.Of[model.CountStatements])
-		return rule.Average{Events: float64(count(c)), Seconds: seconds, Statements: statements}
+		return clue.Average{Events: float64(count(c)), Seconds: seconds, Statements: statements}
 	}
 	return of(c, c.Span.Seconds()), of(&model.Counts{Of: c.Ever}, float64(s.Status.Uptime.V))
 }
 
-// hasGrown goes by one sample alone, and so only paces the readings. Findings go by exceeds.
-func hasGrown(s *model.Sample, count func(*model.Counts) int64) bool {
+// seemsGrown goes by one sample and no baseline, and so only paces the readings. Findings go by exceeds.
+func seemsGrown(s *model.Sample, count func(*model.Counts) int64) bool {
 	now, ever := averages(s, s.Counts, count)
 	return now.Exceeds(ever)
 }
@@ -34,11 +35,13 @@ func exceeds(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Co
 	return b.IsExceeded(n.ID, now, ever)
 }
 
-// noteProven tells a baseline that a node has its symptom.
-func noteProven(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Counts) int64) {
-	if now, ever := averages(n.Sample, total(v, n), count); now.Events > 0 {
-		b.Note(n.ID, v.At, now, ever)
+// noteProven tells a baseline that a node has its symptom, and returns it if the symptom exceeds it.
+func noteProven(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Counts) int64) []clue.Baseline {
+	now, ever := averages(n.Sample, total(v, n), count)
+	if now.Events <= 0 {
+		return nil
 	}
+	return b.Note(n.ID, v.At, now, ever)
 }
 
 func cutCount(c *model.Counts) int64 { return c.Of[model.CountCut] }
@@ -64,13 +67,14 @@ func habitualFailures(s *model.Sample, c *model.Counts) float64 {
 	return float64(failed) / c.Span.Seconds()
 }
 
-// failuresPerCommit returns how many failures an average can excuse. It is as old as a fault that has lasted, so many
-// need a sign that the application makes up for them: an INSERT that fails is followed by an UPDATE.
+// failuresPerCommit returns how many failures for each commit can pass for a habit. Many can only with a sign that the
+// application makes up for them: an INSERT that fails is followed by an UPDATE.
 func failuresPerCommit(s *model.Sample, c *model.Counts, failed int64) float64 {
-	const madeUpFor, dropped = 1.5, 0.45 // the latter is just under every third write
-	otherWrites := ownWrites(s, c) - c.Inserts
+	const madeUpFor, dropped = 1.5, 0.45 // at 0.5 for each commit, every third write fails
+	const nearlyAll = 0.9
+	followedUp := float64(ownWrites(s, c)-c.Inserts) >= nearlyAll*float64(failed)
 	givesUp := 2*c.Of[model.CountAskedRollbacks] > failed
-	if 10*otherWrites >= 9*failed && !givesUp {
+	if followedUp && !givesUp {
 		return madeUpFor
 	}
 	return dropped

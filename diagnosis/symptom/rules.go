@@ -63,7 +63,7 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
-		Reads:  []string{"sql-error-log", "stored-rows"},
+		Reads:  []string{"sql-error-log", "stored-rows", "baselines", "baselines-saved"},
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findFailures,
 		Causes: rule.Causes{
 			Group: slices.Concat(outages, []string{"no-node-writable"}),
@@ -73,6 +73,7 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "connections-cut", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
+		Reads:  []string{"baselines", "baselines-saved"},
 		Source: "Aborted_clients", Find: findCutConnections,
 		Label: "drops clients",
 	},
@@ -114,9 +115,9 @@ var (
 func Suspicious(s *model.Sample) bool {
 	// A habit is read often only until it can be named.
 	settled := s.Counts != nil && s.Counts.At.Sub(s.Server.Connected) > habitNamedWithin
-	habit := settled && habitualFailures(s, s.Counts) > 0 && !hasGrown(s, unaskedRollbacks)
+	habit := settled && habitualFailures(s, s.Counts) > 0 && !seemsGrown(s, unaskedRollbacks)
 	fails := failures.showIn(s) && (!habit || knownFailures.showIn(s))
-	cuts := cutConnections.showIn(s) && (!settled || hasGrown(s, cutCount))
+	cuts := cutConnections.showIn(s) && (!settled || seemsGrown(s, cutCount))
 	return refusedLogins.showIn(s) || KeepsWrites(s) || fails || cuts
 }
 

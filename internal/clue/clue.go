@@ -35,6 +35,7 @@ type Found struct {
 	Unwritable  []string       `json:"-"` // in the data directory
 	Copies      []KeptCopy     `json:"-"` // beside the data directory, the oldest first
 	Limited     []AccountLimit `json:"-"` // by galeratop, in its cluster
+	Baselines   []Baseline     `json:"-"` // that an earlier process has stored
 
 	// These follow a symptom.
 	Limits    []Limit `json:"-"` // those of the host that are reached, or nearly

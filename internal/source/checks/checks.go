@@ -2,6 +2,7 @@
 package checks
 
 import (
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -26,7 +27,7 @@ type Site struct {
 
 // Sources is the table. A verdict names the first that is missing, so the most important come first.
 func (c *Site) Sources() []source.Source {
-	return append([]source.Source{
+	return slices.Concat([]source.Source{
 		c.diskSpace(),
 		c.hostLimits(),
 		c.ids(),
@@ -47,7 +48,7 @@ func (c *Site) Sources() []source.Source {
 		c.origins(),
 		c.procedures(),
 		c.storedRows(),
-	}, c.Work()...)
+	}, c.baselines(), c.Work())
 }
 
 const (
