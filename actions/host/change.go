@@ -34,6 +34,8 @@ type Change struct {
 	volume string
 	// elsewhere lists what a copy takes along from outside the data directory.
 	elsewhere []string
+	// move is set if the change renames data into a copy.
+	move *movePlan
 }
 
 const changeTimeout = 30 * time.Second
@@ -133,6 +135,9 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 	}
 	command := c.command(facts)
 	command.OnLine, command.stopped = line, stopped
+	if c.move != nil {
+		return c.applyMove(r, command)
+	}
 	if _, err := w.Run(ctx, name, command); err != nil {
 		return err
 	}

@@ -85,15 +85,19 @@ func (c *Change) finishCopy(r *reader) error {
 	if err != nil && len(c.elsewhere) == 0 { // under older rules of sudo, or without GNU find
 		return c.compareUsage(r)
 	}
-	differs := ""
-	if err == nil {
-		differs, err = r.firstDifference(files, c.elsewhere, c.creates)
+	if err != nil {
+		return c.badCopy(r, "size-unknown", "it cannot be compared: "+err.Error())
 	}
-	switch {
+	return c.compare(r, files, c.creates)
+}
+
+// compare fails unless a copy has the listed files of the data directory, and those outside it.
+func (c *Change) compare(r *reader, files listing, copyDir string) error {
+	switch differs, err := r.firstDifference(files, c.elsewhere, copyDir); {
 	case err != nil:
 		return c.badCopy(r, "size-unknown", "it cannot be compared: "+err.Error())
 	case differs != "":
-		return c.badCopy(r, "copy-incomplete", differs+" is missing in "+c.creates+", or differs")
+		return c.badCopy(r, "copy-incomplete", differs+" is missing in "+copyDir+", or differs")
 	}
 	return nil
 }
@@ -154,8 +158,8 @@ func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]s
 	return slices.DeleteFunc(all, func(dir string) bool { return !dirForm.MatchString(dir) }), err
 }
 
-// reusableCopy returns the newest copy if it has all of the data as it is now, and else "".
-func (r *reader) reusableCopy(d *Data, files listing) string {
+// newestCopyWith returns the newest copy if it has these files and those elsewhere as they are now, and else "".
+func (r *reader) newestCopyWith(d *Data, files listing) string {
 	if len(d.Copies) == 0 || d.Container != "" {
 		return ""
 	}

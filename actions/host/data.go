@@ -33,12 +33,13 @@ type Data struct {
 	// Missed lists those that it cannot take along.
 	Missed []string `json:"missed,omitempty"`
 
-	// These two are read only while the server is stopped.
+	// These are read only while the server is stopped.
 
 	// Reusable is a copy that has all of the data as it is now, or "".
 	Reusable string `json:"-"`
 	// Unreplicated lists the tables with rows whose engine Galera does not replicate, if its files can be listed.
 	Unreplicated []string `json:"-"`
+	move         movePlan
 
 	stopped bool   // the server, at the last inspection
 	copyDir string // without symbolic links; "" for the parent directory
@@ -83,12 +84,13 @@ func (r *reader) survey(s *State) {
 	if !justStopped {
 		return
 	}
-	d.Reusable, d.Unreplicated = "", nil
+	d.Reusable, d.Unreplicated, d.move = "", nil, movePlan{}
 	if !s.Data.Known() {
 		return
 	}
 	if files, err := r.listData(d.Dir); err == nil {
-		d.Reusable, d.Unreplicated = r.reusableCopy(d, files), files.unreplicated()
+		d.Reusable, d.Unreplicated = r.newestCopyWith(d, files), files.unreplicated()
+		d.move = r.planMove(s, files)
 	}
 }
 

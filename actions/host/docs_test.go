@@ -148,7 +148,9 @@ esac`)
 	}
 	data.Elsewhere = []string{"/var/log/mysql/mariadb-bin.000001", "/var/log/mysql/mariadb-bin.index"}
 	copied := data.Copy("20261123T120000Z")
-	for _, c := range append(copied.elsewhereCommands("mysql"),
+	data.move = movePlan{renamed: []string{grastateFile, "app"}, copied: []string{".key", "mysql"}}
+	moved := data.Move("20261123T120000Z")
+	for _, c := range append(moved.beforeMove("mysql"), moved.command(facts),
 		new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql"), linkCommand(data.Dir, "mysql"),
 		readingAs("mysql", "ls", "-1A", "/var/log/mysql"), listCommand("mysql", data.Elsewhere...),
 		listCommand("mysql", copied.creates+elsewhereSuffix), reading("du", "-sk", copied.creates),

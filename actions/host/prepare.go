@@ -135,6 +135,11 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 	if len(d.Elsewhere) > 0 {
 		all = append(append(all, listCommand(owner, copied.creates+elsewhereSuffix)), copied.elsewhereCommands(owner)...)
 	}
+	if state.flavour == model.FlavourMariaDB {
+		example := Data{Dir: d.Dir, move: movePlan{renamed: []string{grastateFile}, copied: []string{"mysql"}}}
+		moved := example.Move(stamp)
+		all, changes = append(all, moved.beforeMove(owner)...), append(changes, moved)
+	}
 	if ways := recoverArgs(facts); ways != nil {
 		all = append(all, Command{Argv: ways[0]})
 	}

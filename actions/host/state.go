@@ -88,8 +88,9 @@ func ParseRecovered(text string) (Position, error) {
 
 // Disk is the space of the file system that holds a directory, in bytes.
 type Disk struct {
-	Size int64 `json:"size"`
-	Free int64 `json:"free"` // available to non-root users
+	Size  int64  `json:"size"`
+	Free  int64  `json:"free"` // available to non-root users
+	mount string // where its file system is mounted
 }
 
 // Full reports whether the disk has too little room for a server to start, or to serve a joiner.
@@ -107,7 +108,7 @@ func ParseDF(text string) (Disk, error) {
 		size, errSize := strconv.ParseInt(fields[i-3], 10, 64)
 		free, errFree := strconv.ParseInt(fields[i-1], 10, 64)
 		if errSize == nil && errFree == nil && size >= 0 {
-			return Disk{Size: size << 10, Free: max(free, 0) << 10}, nil
+			return Disk{Size: size << 10, Free: max(free, 0) << 10, mount: strings.Join(fields[i+1:], " ")}, nil
 		}
 	}
 	return Disk{}, errors.New("df printed no line with sizes")

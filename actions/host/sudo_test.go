@@ -92,6 +92,8 @@ func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 		"root systemctl start mariadb sshd", "root systemctl stop sshd", "root systemctl edit mariadb", "root systemctl kill --signal=KILL mariadb sshd",
 		"root mv -n -T /var/lib/mysql/grastate.dat /etc/cron.d/x", "root mv -n -T /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.galeratop-1/../../../../etc/cron.d/x",
 		"root cp -a --reflink=auto /var/lib/mysql /etc/cron.d", "root cp -a --reflink=auto /root /var/lib/mysql.galeratop-1",
+		"root mv -n -t /var/lib/mysql.galeratop-1 /var/lib/mysql/..", "root mv -n -t /etc /var/lib/mysql/a",
+		"root cp -a -n --reflink=auto /var/lib/mysql/link/shadow /var/lib/mysql.galeratop-1",
 		"root rm -- /etc/passwd", "root rm -- /var/lib/mysql/gvwstate.dat /etc/passwd", "root rm -- /var/lib/mysql/ibdata1", "root rm -f -- /var/lib/mysql/grastate.dat /etc/passwd",
 		"root flock -n /var/lib/mysql env -u galeratop+a+b+1 cat", "mysql flock -n /var/lib/mysql env -u galeratop+a id cat",
 		"mysql cp -a --reflink=auto /tmp/link /var/lib/mysql.galeratop-1.elsewhere/var/log/mysql",

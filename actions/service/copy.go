@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/galeratop/galeratop/actions"
@@ -12,7 +13,12 @@ import (
 )
 
 var copyTask = func() task {
-	change := func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }
+	change := func(c *hostCase) host.Change {
+		if c.subject.moves {
+			return c.state().Data.Value.Move(c.subject.stamp)
+		}
+		return c.state().Data.Value.Copy(c.subject.stamp)
+	}
 	t := changeTask(change, isCopied, "The copy keeps what an SST would replace.")
 	lines, copyData := t.lines, t.run
 	t.lines = func(c *hostCase) ([]string, error) {
@@ -21,6 +27,12 @@ var copyTask = func() task {
 			return []string{"keep " + data.Reusable + ", which has all its files as they are now"}, nil
 		}
 		own, err := lines(c)
+		if c.subject.moves {
+			if !data.Movable() {
+				return nil, errors.New("the data of " + c.node.Name + " can no longer be renamed")
+			}
+			own = []string{"rename the databases into " + c.copyPath() + ", and copy the other files there"}
+		}
 		if len(data.Elsewhere) > 0 {
 			own = append(own, "copy "+phrase.Some(data.Elsewhere)+" too")
 		}
@@ -32,9 +44,8 @@ var copyTask = func() task {
 				return err
 			}
 		}
-		place := w.state().Data.Value.CopyPath(w.subject.stamp)
 		text := prose.Join(w.copyText(), w.ownTables())
-		w.leave(left.Item{Parts: []string{w.node.ID + place}, Text: text})
+		w.leave(left.Item{Parts: []string{w.node.ID + w.copyPath()}, Text: text})
 		return nil
 	}
 	t.cancellable = true
@@ -71,20 +82,37 @@ func describeCopy(c *hostCase, p *actions.Plan) { say(p, c.copyText()) }
 func (c *hostCase) copyText() string {
 	bytes, measured, _ := dataSize(c.reading())
 	data := &c.state().Data.Value
-	place, removal := data.CopyPath(c.subject.stamp), "rm -r"
+	place, removal := c.copyPath(), "rm -r"
 	if data.Container != "" {
 		removal = "volume rm"
 	}
 	if len(data.Elsewhere) > 0 {
 		place += " and " + place + ".elsewhere"
 	}
-	return fmt.Sprintf("The copy of %s is in %s, and uses %s. Remove it later with %s.",
+	text := fmt.Sprintf("The copy of %s is in %s, and uses %s. Remove it later with %s.",
 		c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
+	if c.subject.moves {
+		text += " To get the old data back, as after a failed start, stop the server and replace the files in " +
+			data.Dir + " with those of the copy."
+	}
+	return text
+}
+
+// copyPath returns where the plan keeps the data.
+func (c *hostCase) copyPath() string {
+	if c.subject.moves {
+		return c.state().Data.Value.MovePath(c.subject.stamp)
+	}
+	return c.state().Data.Value.CopyPath(c.subject.stamp)
 }
 
 func isCopied(c *hostCase) (actions.Stage, string) {
-	to := c.state().Data.Value.CopyPath(c.subject.stamp)
-	if why := c.unfinished(); why != "" {
+	to := c.copyPath()
+	switch why := c.unfinished(); {
+	case why != "" && c.subject.moves:
+		return actions.Wrong, prose.Join(why, "Do not remove "+to+": a part of the data may be only there. "+
+			"Run this step again to move the rest.")
+	case why != "":
 		return actions.Wrong, prose.Join(why, "A partial copy may be in "+to+", so remove that by hand.")
 	}
 	return actions.Done, "The data of " + c.node.Name + " is copied to " + to + "."

@@ -50,6 +50,11 @@ func (c *hostCase) announce() {
 	}
 	subject.announcedSST = c.mayGetSST()
 	subject.byBackup = subject.announcedSST && sst.ByBackup(c.Snapshot, subject.order, MayStart)
+	subject.moves = needsSST(c) && c.state().Data.Value.Movable()
+	if row.id == ForceSSTWithCopy && subject.moves { // grastate.dat goes with the data
+		row.tasks = []task{securing(copyTask), removeCacheTask, startBlank}
+		subject.row = &row
+	}
 	if row.id != Start {
 		return
 	}
