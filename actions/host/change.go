@@ -135,6 +135,9 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 	}
 	command := c.command(facts)
 	command.OnLine, command.stopped = line, stopped
+	if c.copies || c.move != nil {
+		defer c.linkCopyDir(r)
+	}
 	if c.move != nil {
 		return c.applyMove(r, command)
 	}

@@ -18,7 +18,9 @@ const (
 	copyMark        = ".galeratop-"
 	stampLayout     = "20060102T150405Z"
 	elsewhereSuffix = ".elsewhere"
-	copyTimeout     = 12 * time.Hour
+	// copyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
+	copyDirSuffix = ".galeratop-copies"
+	copyTimeout   = 12 * time.Hour
 )
 
 var copyForm = regexp.MustCompile(`^(/.+)\.galeratop-(\d{8}T\d{6}Z)(\.elsewhere.*)?$`)
@@ -102,6 +104,13 @@ func (c *Change) compare(r *reader, files listing, copyDir string) error {
 	return nil
 }
 
+// linkCopyDir lets KeptCopies find a copy that is not beside the data directory. The copy is good without the link.
+func (c *Change) linkCopyDir(r *reader) {
+	if parent := path.Dir(c.creates); c.creates != "" && parent != path.Dir(c.dir) {
+		_, _ = r.exec(Command{Argv: []string{"ln", "-sfn", parent, c.dir + copyDirSuffix}})
+	}
+}
+
 func (c *Change) badCopy(r *reader, code, text string) error {
 	text += "; do not rely on the copy"
 	return &Error{Host: r.host, Kind: Failed, Code: code, Command: c.Line(), Begun: true, Text: text}
@@ -135,26 +144,32 @@ func (r *reader) firstDifference(files listing, elsewhere []string, copyDir stri
 	return files.firstNotIn(copied), err
 }
 
-// copies returns the copies beside a data directory, the oldest first.
-func (r *reader) copies(dir string) (all []string, err error) {
+// copies returns the copies beside a data directory, the oldest first, and whether a link there leads to others.
+func (r *reader) copies(dir string) (all []string, linked bool, err error) {
 	names, err := r.exec(Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
 	for name := range strings.SplitSeq(names, "\n") {
 		if found := copyForm.FindStringSubmatch(path.Join(path.Dir(dir), name)); found != nil && found[1] == dir {
 			all = append(all, found[0])
 		}
+		linked = linked || name == path.Base(dir)+copyDirSuffix
 	}
 	slices.Sort(all)
-	return all, err
+	return all, linked, err
 }
 
-// KeptCopies returns the copies beside Facts.DataDir, the oldest first. Their paths need no quoting.
+// KeptCopies returns the copies beside Facts.DataDir, and in the last Facts.CopyDir. Their paths need no quoting.
 func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]string, error) {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	resolved, err := r.run("readlink", "-f", path.Clean(facts.DataDir))
 	if err != nil {
 		return nil, err
 	}
-	all, err := r.copies(strings.TrimSpace(resolved))
+	dir := strings.TrimSpace(resolved)
+	all, linked, err := r.copies(dir)
+	if linked {
+		others, _, _ := r.copies(path.Join(dir+copyDirSuffix, path.Base(dir))) // that disk may be gone
+		all = append(all, others...)
+	}
 	return slices.DeleteFunc(all, func(dir string) bool { return !dirForm.MatchString(dir) }), err
 }
 

@@ -160,3 +160,22 @@ func TestACopyGoesToTheDirectoryThatIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestACopyInAnotherDirectoryIsListedUntilItIsRemoved(t *testing.T) {
+	d := newListedDisk(t)
+	data := d.look().Data.Value
+	data.copyDir = filepath.Dir(d.put("../spare/other", "o"))
+	if err := d.apply(data.Copy(aStamp)); err != nil {
+		t.Fatal(err)
+	}
+	kept, err := KeptCopies(t.Context(), d.way(), "localhost", d.facts())
+	if err != nil || len(kept) != 1 {
+		t.Fatalf("want one copy, got %q, %v", kept, err)
+	}
+	if err := os.RemoveAll(kept[0]); err != nil {
+		t.Fatal(err)
+	}
+	if kept, err = KeptCopies(t.Context(), d.way(), "localhost", d.facts()); err != nil || len(kept) != 0 {
+		t.Errorf("want no copy, got %q, %v", kept, err)
+	}
+}

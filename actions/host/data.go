@@ -92,6 +92,9 @@ func (r *reader) survey(s *State) {
 		d.Reusable, d.Unreplicated = r.newestCopyWith(d, files), files.unreplicated()
 		d.move = r.planMove(s, files)
 	}
+	if d.move.complete {
+		d.Reusable = d.move.resumes
+	}
 }
 
 func (r *reader) data(dir Part[DataDir]) Part[Data] {
@@ -107,7 +110,7 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 		return unknown[Data](why)
 	}
 	d.copyDir, d.CopyFault = r.copyDir(d.Dir)
-	copies, _ := r.copies(d.copyStem()) // without the list, a new copy is made
+	copies, _, _ := r.copies(d.copyStem()) // without the list, a new copy is made
 	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
 		d = *before
 		d.Copies = copies

@@ -28,12 +28,16 @@ var (
 // movePlan sorts the entries of a data directory.
 type movePlan struct {
 	renamed, copied []string
-	// resumes is the copy that an interrupted move has begun to fill, or "".
-	resumes string
+	// resumes is the copy that an earlier move has begun to fill, or "".
+	resumes  string
+	complete bool // that move has ended
 }
 
 // Movable reports whether Move can keep the data.
 func (d *Data) Movable() bool { return len(d.move.renamed) > 0 && d.Reusable == "" }
+
+// Moved reports whether an earlier Move has taken the data, or a part of it.
+func (d *Data) Moved() bool { return d.move.resumes != "" }
 
 // Move keeps the data where Copy would, and leaves the server without it. It requires Movable.
 func (d *Data) Move(stamp string) Change {
@@ -110,7 +114,7 @@ func (s *State) mayMove(files listing) bool {
 		return false
 	case len(d.Outside) > 0, len(d.Missed) > 0:
 		return false
-	case slices.ContainsFunc(slices.AppendSeq(slices.Clone(d.Elsewhere), maps.Keys(files)), isEngines):
+	case slices.ContainsFunc(d.Elsewhere, isEngines), len(files.only(isEngines)) > 0:
 		return false // InnoDB does not start with only some of its files
 	}
 	return usualTablespace.MatchString(s.nextOptions()["innodb_data_file_path"])
@@ -121,7 +125,7 @@ func (r *reader) planMove(s *State, files listing) (plan movePlan) {
 	if !s.mayMove(files) {
 		return movePlan{}
 	}
-	renames, staying := map[string]bool{}, maps.Clone(files)
+	renames := map[string]bool{}
 	for file := range files {
 		renames[topEntry(file)] = renames[topEntry(file)] || s.comesWithSST(file, files)
 	}
@@ -140,16 +144,38 @@ func (r *reader) planMove(s *State, files listing) (plan movePlan) {
 	if len(renames) > mostElsewhere || !slices.Contains(plan.copied, "mysql") {
 		return movePlan{}
 	}
-	maps.DeleteFunc(staying, func(file string, _ listedFile) bool { return renames[topEntry(file)] })
-	if newest := r.newestCopyWith(&s.Data.Value, staying); newest != "" {
-		kept, err := r.listData(newest)
-		clashes := func(file string) bool { return renames[topEntry(file)] }
-		if err == nil && !slices.ContainsFunc(slices.Collect(maps.Keys(kept)), clashes) {
-			plan.resumes = newest
-		}
-	}
+	plan.resumes, plan.complete = r.earlierMove(&s.Data.Value, files, renames)
 	return plan
 }
+
+// earlierMove returns the copy into which this data has been moved, or "", and whether all of it is there.
+func (r *reader) earlierMove(d *Data, files listing, renames map[string]bool) (dir string, complete bool) {
+	isRenamed := func(file string) bool { return renames[topEntry(file)] }
+	staying := files.only(func(file string) bool { return !isRenamed(file) })
+	if newest := r.newestCopyWith(d, staying); newest != "" {
+		if kept, err := r.listData(newest); err == nil && len(kept.only(isRenamed)) == 0 {
+			return newest, len(files.only(isRenamed)) == 0
+		}
+	}
+	if len(files.only(isInSchema)) > 0 {
+		return "", false
+	}
+	// A start that has failed since has made new files of InnoDB, which have no rows, and touched the tables of mysql.
+	// Their definitions still tell which data this was: every SST gives them a new time.
+	if definitions := files.only(schemaFile.MatchString); len(definitions) > 0 {
+		dir = r.newestCopyWith(d, definitions)
+	}
+	return dir, dir != ""
+}
+
+func (l listing) only(wanted func(file string) bool) listing {
+	some := maps.Clone(l)
+	maps.DeleteFunc(some, func(file string, _ listedFile) bool { return !wanted(file) })
+	return some
+}
+
+// isInSchema leaves out the schema mysql, since the units of some packages refuse to start without it.
+func isInSchema(file string) bool { return schemaFile.MatchString(file) && topEntry(file) != "mysql" }
 
 // topEntry returns the entry of the data directory that a listed file is, or is in.
 func topEntry(file string) string {
@@ -157,14 +183,13 @@ func topEntry(file string) string {
 	return name
 }
 
-// comesWithSST reports whether a listed file is of the databases, or of their logs. The schema mysql stays, since
-// the units of some packages refuse to start without it.
+// comesWithSST reports whether a listed file is of the databases, or of their logs.
 func (s *State) comesWithSST(file string, files listing) bool {
 	if name := file[1:]; engineFile.MatchString(name) || galeraFile.MatchString(name) {
 		return true
 	}
 	if path.Dir(file) != "/" {
-		return schemaFile.MatchString(file) && topEntry(file) != "mysql"
+		return isInSchema(file)
 	}
 	stem := strings.TrimSuffix(file, path.Ext(file))
 	_, indexed := files[stem+".index"]

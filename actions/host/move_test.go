@@ -75,8 +75,12 @@ func TestAMoveRenamesTheDatabasesAndLeavesTheRest(t *testing.T) {
 			t.Errorf("%s stays: %t, want %t", name, stays, want)
 		}
 	}
-	if now := d.look().Data.Value; now.Reusable != kept || now.Movable() {
-		t.Errorf("want a later run to keep %s, got %+v", kept, now)
+	for range 2 {
+		if now := d.look().Data.Value; now.Reusable != kept || now.Movable() || !now.Moved() {
+			t.Errorf("want a later run to keep %s, got %+v", kept, now)
+		}
+		d.write("ibdata1", "a failed start has made a new one")
+		d.write("mysql/db.MAI", "and has written here")
 	}
 }
 

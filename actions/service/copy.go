@@ -91,7 +91,10 @@ func (c *hostCase) copyText() string {
 	}
 	text := fmt.Sprintf("The copy of %s is in %s, and uses %s. Remove it later with %s.",
 		c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
-	if c.subject.moves {
+	if data.Moved() { // what is left says nothing about the size
+		text = "The data of " + c.node.Name + " is kept in " + place + ". Remove it later with rm -r."
+	}
+	if c.subject.moves || data.Moved() {
 		text += " To get the old data back, as after a failed start, stop the server and replace the files in " +
 			data.Dir + " with those of the copy."
 	}

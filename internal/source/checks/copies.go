@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/internal/source"
 )
 
-// keptCopies looks beside the data directory. The copy of a container's data is a volume, which that does not show.
+// keptCopies looks at the host's directories. The copy of a container's data is a volume, which they do not show.
 func (c *Site) keptCopies() source.Source {
 	return &source.Of[[]clue.KeptCopy]{
 		ID: "kept-copies", What: "copies of earlier data",
