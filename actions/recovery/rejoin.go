@@ -164,6 +164,9 @@ func (w *world) startable() []*node {
 
 // needsCrashRecovery reports whether a stopped node has a position that only a run of its server can show.
 func (n *node) needsCrashRecovery() bool {
+	if n.reading.State.Data.Value.Moved() { // InnoDB must not run on what is left
+		return false
+	}
 	p := n.position
 	return p.none == "" && p.unknown == "" && (p.recover || n.mayBeBroken())
 }
@@ -224,7 +227,11 @@ func (j *rejoin) startNode(n *node) *steps.Move {
 	case galera.ProspectSST, galera.ProspectUnknown:
 		return j.startForSST(n, m)
 	}
-	return j.act(steps.Order{Node: n.ID, Action: service.Start}, m)
+	order := steps.Order{Node: n.ID, Action: service.Start}
+	if lost := j.loss(n); service.MayFallBack(forecast) && !j.goesWithoutCopy(n, &m, lost) {
+		return j.actWithCopy(order, m, lost)
+	}
+	return j.act(order, m)
 }
 
 // describeTransfer makes a sentence of a forecast, which begins with the kind of the transfer.

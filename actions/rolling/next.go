@@ -311,8 +311,11 @@ func (t *progress) mayNeedSST() bool {
 		if r.Node != t.node.ID {
 			return false
 		}
-		kind := service.Forecast(t.Snapshot, t.node, r).Kind
-		return kind == galera.ProspectSST || (kind == galera.ProspectUnknown && r.Position().Exact())
+		f := service.Forecast(t.Snapshot, t.node, r)
+		if f.Kind == galera.ProspectUnknown {
+			return r.Position().Exact()
+		}
+		return f.Kind == galera.ProspectSST || service.MayFallBack(f)
 	})
 }
 

@@ -74,6 +74,20 @@ func (c *hostCase) joinText(f galera.JoinForecast, verb string) string {
 	}
 }
 
+// MayFallBack reports whether the donors may drop the write-sets of an expected IST before the server asks for them.
+func MayFallBack(f galera.JoinForecast) bool {
+	switch {
+	case f.Kind != galera.ProspectIST, !f.Full, f.Endless:
+		return false
+	case !f.Rate.Known: // more than half of the margin is used up
+		return f.Left.V < f.Lacks.V
+	}
+	return f.Span < shortestStop
+}
+
+// mayFallBack is MayFallBack for an ordinary start. A restart is refused in that case.
+func (c *hostCase) mayFallBack() bool { return c.subject.row.id == Start && MayFallBack(c.forecast()) }
+
 func needsSST(c *hostCase) bool { f := c.forecast(); return f.Kind == galera.ProspectSST }
 
 // lostEvents warns that an SST brings the donor's copy of the scheduled events, in which this node's are disabled.

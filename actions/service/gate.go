@@ -27,7 +27,7 @@ func (c *hostCase) loss() loss.Verdict { return loss.Of(c.Snapshot, &c.subject.o
 // mayGetSST reports whether the start of this plan may replace the node's data.
 func (c *hostCase) mayGetSST() bool {
 	kind := c.forecast().Kind
-	return kind == galera.ProspectSST || kind == galera.ProspectUnknown
+	return kind == galera.ProspectSST || kind == galera.ProspectUnknown || c.mayFallBack()
 }
 
 // mayUndoData is mayGetSST, or an IST that replays on a backup what it was restored to undo.

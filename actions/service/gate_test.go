@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestAnOrdinaryStartDoesFirstWhatTheGateAsksFor(t *testing.T) {
@@ -32,6 +33,35 @@ func TestAnOrdinaryStartDoesFirstWhatTheGateAsksFor(t *testing.T) {
 		m.state(1).Backup = c.restored
 		if p := m.plan(actions.Session{}, Start); p.Refusal() != "" || !strings.HasPrefix(p.Steps[0].Text, c.first) {
 			t.Errorf("%s: %s, %+v", name, actiontest.RefusalText(p), p.Steps)
+		}
+	}
+}
+
+func TestAnISTWithAThinMarginKeepsACopyAndLiftsNoHold(t *testing.T) {
+	for name, c := range map[string]struct {
+		seqno  int64 // the gcache has 100 to 1000
+		rate   model.Real
+		copies bool
+	}{
+		"a quarter of an hour": {990, model.R(1), false},
+		"ten seconds":          {200, model.R(10), true},
+		"no writes":            {200, model.R(0), false},
+		"no rate, most used":   {200, model.Real{}, true},
+		"no rate, most left":   {990, model.Real{}, false},
+	} {
+		m := newMachines()
+		m.stop(1, c.seqno)
+		for _, n := range []int{2, 3} {
+			m.Status(n, "wsrep_received", "1000", "wsrep_received_bytes", "1048576")
+			m.Set(n, "wsrep_provider_options", "gcache.size = 1M")
+			m.Nodes[n-1].Rates.Committed = c.rate
+		}
+		if p := m.plan(actions.Session{}, Start); p.Refusal() != "" || Copies(p) != c.copies {
+			t.Errorf("%s: copies %t, want %t; %s", name, Copies(p), c.copies, actiontest.RefusalText(p))
+		}
+		m.state(1).Hold = "/etc/hold.conf"
+		if code := m.plan(actions.Session{}, Start).RefusalCode(); code != "held" {
+			t.Errorf("%s: a held node is refused as %q, want held", name, code)
 		}
 	}
 }

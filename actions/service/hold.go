@@ -164,7 +164,8 @@ func lifting(op host.Operation) func(context.Context, *hostWork) error {
 // more than this one.
 func mayLift(c *hostCase) actions.Check {
 	const text = "no hold protects its data"
-	if c.state().Hold == "" || c.subject.row.copies {
+	expectsIST := c.task == 0 && c.mayFallBack() // its copy is only a precaution, and later the hold is this plan's own
+	if c.state().Hold == "" || (c.subject.row.copies && !expectsIST) {
 		return actions.Require(true, text, "none that is needed")
 	}
 	harm := "An IST keeps rows that the other nodes do not have, or undoes a restore."

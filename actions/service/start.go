@@ -220,7 +220,7 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 	if c.subject.row.recovers {
 		say(p, "The position of "+c.node.Name+" is recovered first. If it then needs an SST, it is not started.")
 	} else {
-		if f.Kind == galera.ProspectUnknown {
+		if f.Kind == galera.ProspectUnknown || c.mayFallBack() {
 			risk.Add(p, "If "+c.node.Name+" gets an SST, all data is replaced by a copy from a donor.")
 		}
 		say(p, c.joinText(f, "joins"))
