@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	renamedFiles = []string{"app/t.frm", "app/t.ibd", "bin.000001", "bin.index", "galera.cache", "shop/db.opt", "undo001"}
+	renamedFiles = []string{"app/t.frm", "app/t.ibd", "bin.000001", "bin.index", "galera.cache", "b/db.opt", "undo001"}
 	stayingFiles = []string{".key", "mysql/user.frm", "relay-bin.000001", "relay-bin.index", "ssl/server.pem"}
 )
 
