@@ -199,5 +199,8 @@ func parseCopy(pid string, args []string) (dir string, h Holder) {
 	if dir = found[1]; found[3] == "" && path.IsAbs(args[len(args)-2]) { // the copy may be on another disk
 		dir = args[len(args)-2]
 	}
+	if slices.Contains(args, "-n") { // a move copies entries of the directory
+		dir = path.Dir(dir)
+	}
 	return dir, Holder{Who: "process " + pid, What: "a copy of the data", Since: since}
 }

@@ -143,3 +143,12 @@ func TestSomeLayoutsAreOnlyCopied(t *testing.T) {
 		t.Error("a mount point is movable, want a copy")
 	}
 }
+
+func TestTheCopyBeforeAMoveIsAwaited(t *testing.T) {
+	d := newMovableDisk(t)
+	data := d.look().Data.Value
+	d.processes += " 77 D cp " + Line(new(data.Move(aStamp)).beforeMove("mysql")[1].Argv) + "\n"
+	if err := d.apply(data.MoveStateAside(aStamp)); !refusedFor(err, "copy-running: 77") {
+		t.Errorf("want the refusal copy-running, got %v", err)
+	}
+}
