@@ -18,7 +18,9 @@ const (
 	copyMark        = ".galeratop-"
 	stampLayout     = "20060102T150405Z"
 	elsewhereSuffix = ".elsewhere"
-	copyTimeout     = 12 * time.Hour
+	// copyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
+	copyDirSuffix = ".galeratop-copies"
+	copyTimeout   = 12 * time.Hour
 )
 
 var copyForm = regexp.MustCompile(`^(/.+)\.galeratop-(\d{8}T\d{6}Z)(\.elsewhere.*)?$`)
@@ -85,17 +87,28 @@ func (c *Change) finishCopy(r *reader) error {
 	if err != nil && len(c.elsewhere) == 0 { // under older rules of sudo, or without GNU find
 		return c.compareUsage(r)
 	}
-	differs := ""
-	if err == nil {
-		differs, err = r.firstDifference(files, c.elsewhere, c.creates)
+	if err != nil {
+		return c.badCopy(r, "size-unknown", "it cannot be compared: "+err.Error())
 	}
-	switch {
+	return c.compare(r, files, c.creates)
+}
+
+// compare fails unless a copy has the listed files of the data directory, and those outside it.
+func (c *Change) compare(r *reader, files listing, copyDir string) error {
+	switch differs, err := r.firstDifference(files, c.elsewhere, copyDir); {
 	case err != nil:
 		return c.badCopy(r, "size-unknown", "it cannot be compared: "+err.Error())
 	case differs != "":
-		return c.badCopy(r, "copy-incomplete", differs+" is missing in "+c.creates+", or differs")
+		return c.badCopy(r, "copy-incomplete", differs+" is missing in "+copyDir+", or differs")
 	}
 	return nil
+}
+
+// linkCopyDir lets KeptCopies find a copy that is not beside the data directory. The copy is good without the link.
+func (c *Change) linkCopyDir(r *reader) {
+	if parent := path.Dir(c.creates); c.creates != "" && parent != path.Dir(c.dir) {
+		_, _ = r.exec(Command{Argv: []string{"ln", "-sfn", parent, c.dir + copyDirSuffix}})
+	}
 }
 
 func (c *Change) badCopy(r *reader, code, text string) error {
@@ -131,31 +144,37 @@ func (r *reader) firstDifference(files listing, elsewhere []string, copyDir stri
 	return files.firstNotIn(copied), err
 }
 
-// copies returns the copies beside a data directory, the oldest first.
-func (r *reader) copies(dir string) (all []string, err error) {
+// copies returns the copies beside a data directory, the oldest first, and whether a link there leads to others.
+func (r *reader) copies(dir string) (all []string, linked bool, err error) {
 	names, err := r.exec(Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
 	for name := range strings.SplitSeq(names, "\n") {
 		if found := copyForm.FindStringSubmatch(path.Join(path.Dir(dir), name)); found != nil && found[1] == dir {
 			all = append(all, found[0])
 		}
+		linked = linked || name == path.Base(dir)+copyDirSuffix
 	}
 	slices.Sort(all)
-	return all, err
+	return all, linked, err
 }
 
-// KeptCopies returns the copies beside Facts.DataDir, the oldest first. Their paths need no quoting.
+// KeptCopies returns the copies beside Facts.DataDir, and in the last Facts.CopyDir. Their paths need no quoting.
 func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]string, error) {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	resolved, err := r.run("readlink", "-f", path.Clean(facts.DataDir))
 	if err != nil {
 		return nil, err
 	}
-	all, err := r.copies(strings.TrimSpace(resolved))
+	dir := strings.TrimSpace(resolved)
+	all, linked, err := r.copies(dir)
+	if linked {
+		others, _, _ := r.copies(path.Join(dir+copyDirSuffix, path.Base(dir))) // that disk may be gone
+		all = append(all, others...)
+	}
 	return slices.DeleteFunc(all, func(dir string) bool { return !dirForm.MatchString(dir) }), err
 }
 
-// reusableCopy returns the newest copy if it has all of the data as it is now, and else "".
-func (r *reader) reusableCopy(d *Data, files listing) string {
+// newestCopyWith returns the newest copy if it has these files and those elsewhere as they are now, and else "".
+func (r *reader) newestCopyWith(d *Data, files listing) string {
 	if len(d.Copies) == 0 || d.Container != "" {
 		return ""
 	}
@@ -179,6 +198,9 @@ func parseCopy(pid string, args []string) (dir string, h Holder) {
 	since, _ := time.Parse(stampLayout, found[2])
 	if dir = found[1]; found[3] == "" && path.IsAbs(args[len(args)-2]) { // the copy may be on another disk
 		dir = args[len(args)-2]
+	}
+	if slices.Contains(args, "-n") { // a move copies entries of the directory
+		dir = path.Dir(dir)
 	}
 	return dir, Holder{Who: "process " + pid, What: "a copy of the data", Since: since}
 }
