@@ -43,6 +43,8 @@ func (t *progress) indexMove() Move {
 		return Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: failureText(failed)}
 	case t.copies.Gone() && len(t.runs) > 0:
 		return Move{Kind: Finished, Code: "table-gone", Why: "the table no longer exists"}
+	case len(t.left) == 0 && t.isUnlogged():
+		return t.repeatForReplicas()
 	case len(t.left) == 0:
 		return t.whenQuiet(t.compare())
 	case t.node == nil:
@@ -62,6 +64,39 @@ func (t *progress) allAtOnce() Move {
 	m := t.act(forecast.Plan(t.Snapshot, t.Session))
 	m.Node = ""
 	return m
+}
+
+// isUnlogged reports whether a node was changed on its own, and the change is still to be put into the binary logs.
+func (t *progress) isUnlogged() bool {
+	if !t.repeats(t.Snapshot) {
+		return false
+	}
+	for _, r := range slices.Backward(t.runs) {
+		if r.Action == alter.IndexAtOnce && r.Stage == actions.Done.String() {
+			return false
+		}
+		if r.Action == alter.Index {
+			return true
+		}
+	}
+	return false
+}
+
+// repeats reports whether a change node by node ends with its repetition for replicas. A commit that fails can stop a
+// CALL halfway, which is not risked for replicas that may not exist.
+func (v *View) repeats(s *model.Snapshot) bool {
+	mayCutCall := v.atOnce != nil && v.atOnce.Called
+	return v.copies.CanRepeat() && (!mayCutCall || alter.HasReplicas(s))
+}
+
+func (t *progress) repeatForReplicas() Move {
+	if end := t.whenQuiet(t.compare()); end.Kind != Finished {
+		return end
+	}
+	if t.atOnce == nil || !t.atOnce.Repeats() {
+		return t.wait("table-unread", "checking what holds the table")
+	}
+	return t.act(t.atOnce.Plan(t.Snapshot, t.Session))
 }
 
 // failedRun returns the newest step that failed since the operator last resumed, or nil.

@@ -76,8 +76,9 @@ func (a *Assistant) forecast(
 	a.mutex.Lock()
 	wanted := !a.begun || a.order().Index.AtOnce
 	a.mutex.Unlock()
-	stillHolds := earlier != nil && !earlier.Obstructed()
-	if !wanted || stillHolds || all.Known().Verdict != actions.Met {
+	repeats := (&alter.AtOnce{Change: o.IndexChange, Copies: all}).Repeats()
+	stillHolds := earlier != nil && !earlier.Obstructed() && earlier.Repeats() == repeats
+	if (!wanted && !repeats) || stillHolds || all.Known().Verdict != actions.Met {
 		return earlier
 	}
 	return alter.Forecast(ctx, a.Runner, o.IndexChange, all)
@@ -129,10 +130,13 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 		addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 		return
 	}
-	if o.Index.Preset && drainCutsCalls(s, o, f) {
+	if harms := a.view.harmsOfBothWays(s, o); o.Index.Preset && harms != nil {
 		out.Title, out.Code, out.Turns = title+": no way is proposed", CodeNoSafeWay, nil
-		out.Lost = []string{alter.AbortsCalls, cutsCalls}
-		out.Means = "Stop the callers first, or choose a way."
+		out.Lost = harms
+		out.Means = "Choose a way."
+		if f != nil && f.Called {
+			out.Means = "Stop the callers first, or choose a way."
+		}
 		out.Question.Text, out.Question.Answers = "see its plan", []string{wordNodeByNode, wordAtOnce}
 		return
 	}
@@ -155,11 +159,31 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordAtOnce)
 	}
 	describeIndex(out, s, o)
+	a.view.describeReplicas(out, s)
 	addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 }
 
-// CodeNoSafeWay asks for the way of an index change, since each can stop a stored procedure halfway.
+// CodeNoSafeWay asks for the way of an index change, since each does harm, such as to stop a stored procedure halfway.
 const CodeNoSafeWay = "no-safe-way"
+
+// harmsOfBothWays returns why node by node must not be preset where at once was not, or nil.
+func (v *View) harmsOfBothWays(s *model.Snapshot, o *Order) []string {
+	f := v.atOnce
+	switch {
+	case drainCutsCalls(s, o, f):
+		return []string{alter.AbortsCalls, cutsCalls}
+	case f == nil || !alter.HasReplicas(s):
+		return nil
+	case !v.copies.CanRepeat():
+		return []string{"At once, all writes wait for " + f.Stall.String() + ".", missesReplicas}
+	case f.Called:
+		return []string{alter.AbortsCalls, "Node by node, so can the last step, which is for the replicas."}
+	}
+	return nil
+}
+
+const missesReplicas = "Node by node, the change is not in the binary logs. Make it on asynchronous replicas too, " +
+	"or a later change of this index stops them."
 
 const cutsCalls = "Node by node, the drain closes connections. A CALL then ends halfway, and may be sent again."
 
@@ -204,7 +228,16 @@ func describeIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	out.Will = append(out.Will,
 		"Each node is desynced, and runs "+model.Printable(o.Index.SQL(), 1000)+" on its own (RSU).",
 		"Make no other change to this table until all nodes are done.")
-	if slices.ContainsFunc(s.Members().Nodes, alter.Logs) {
-		out.Will = append(out.Will, "The change is not in the binary logs, so make it on asynchronous replicas too.")
+}
+
+// describeReplicas adds how a change node by node reaches asynchronous replicas.
+func (v *View) describeReplicas(out *steps.Move, s *model.Snapshot) {
+	switch {
+	case v.repeats(s):
+		out.Will = append(out.Will, "Then it is repeated for the binary logs. "+alter.FailsCommits)
+	case alter.HasReplicas(s):
+		out.Lost = append(out.Lost, missesReplicas)
+	case slices.ContainsFunc(s.Members().Nodes, alter.Logs):
+		out.Will = append(out.Will, missesReplicas)
 	}
 }

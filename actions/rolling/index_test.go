@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -111,6 +112,73 @@ func TestTheNextMoveOfAnIndexChange(t *testing.T) {
 		}
 		if m.Kind != c.kind || what != c.what {
 			t.Errorf("%s: %d %s, want %d %s: %s", name, m.Kind, what, c.kind, c.what, m.Why)
+		}
+	}
+}
+
+// dump lets something read the binary log of db1.
+func (s *fixture) dump() {
+	rows := &s.Snapshot.Nodes[0].Sample.Processes.Rows
+	*rows = append(*rows, model.Process{Command: "Binlog Dump"})
+}
+
+func (s *fixture) onPXC() {
+	for _, n := range s.Snapshot.Nodes {
+		n.Sample.Server.Flavour = model.FlavourPXC
+	}
+}
+
+func TestAChangeNodeByNodeEndsInTheBinaryLogs(t *testing.T) {
+	const add, drop = "ADD INDEX IF NOT EXISTS `by_a`", "DROP INDEX IF EXISTS `by_a`"
+	for name, c := range map[string]struct {
+		change func(*fixture)
+		sends  string
+	}{
+		"an index": {func(*fixture) {}, add},
+		"a drop": {func(s *fixture) {
+			s.order.Index.Drop, s.atOnce.Change.Drop = true, true
+			for _, one := range s.copies {
+				one.Table.Indexes = one.Table.Indexes[:1]
+			}
+		}, drop},
+		"it is logged":          {func(s *fixture) { s.addRun(alter.IndexAtOnce, "db1", "done", time.Second) }, ""},
+		"CALLs, and no replica": {func(s *fixture) { s.atOnce.Called = true }, ""},
+		"CALLs, and a replica":  {func(s *fixture) { s.atOnce.Called = true; s.dump() }, add},
+		"no IF NOT EXISTS":      {(*fixture).onPXC, ""},
+	} {
+		s := indexFixture(t)
+		s.give(byA.Index, 0, 1, 2)
+		s.addRun(alter.Index, "db3", "done", time.Minute)
+		s.atOnce = &alter.AtOnce{Change: byA, Copies: s.copies}
+		c.change(s)
+		m := s.next(t)
+		if c.sends == "" && m.Kind != Finished {
+			t.Errorf("%s: %d %s, want the end", name, m.Kind, m.Why)
+		}
+		if c.sends != "" && (m.Kind != Act || !strings.Contains(m.Plan.Steps[0].Text, c.sends)) {
+			t.Errorf("%s: %d %s, want a step with %s", name, m.Kind, m.Why, c.sends)
+		}
+	}
+}
+
+func TestNodeByNodeIsNotPresetWhereItWouldMissAReplica(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*fixture)
+		asks   bool
+	}{
+		"MariaDB with a replica": {(*fixture).dump, false},
+		"PXC without one":        {(*fixture).onPXC, false},
+		"PXC with one":           {func(s *fixture) { s.onPXC(); s.dump() }, true},
+		"CALLs, and a replica":   {func(s *fixture) { s.atOnce.Called = true; s.dump() }, true},
+	} {
+		s := indexFixture(t)
+		s.atOnce, s.order.Index.Preset = &alter.AtOnce{Change: byA, Copies: s.copies}, true
+		c.change(s)
+		galera.Complete(s.Snapshot)
+		move := &steps.Move{Question: &steps.Question{Answers: []string{"shop"}}}
+		(&Assistant{Requested: s.order, view: s.View}).askForIndex(move, s.Snapshot, &s.order)
+		if asks := move.Code == CodeNoSafeWay; asks != c.asks {
+			t.Errorf("%s: the code is %q, want a choice of the way: %v", name, move.Code, c.asks)
 		}
 	}
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/galeratop/galeratop/demo/protocol"
 )
 
-const alterForm = "ALTER TABLE `(\\w+)`\\.`(\\w+)` (?:ADD INDEX `(\\w+)` \\(([\\w`, ]+)\\)( IGNORED| INVISIBLE)?" +
-	"|DROP INDEX `(\\w+)`|ALTER INDEX `(\\w+)` (?:NOT IGNORED|VISIBLE))(?:, ALGORITHM=\\w+)?(?:, LOCK=NONE)?"
+const alterForm = "ALTER TABLE `(\\w+)`\\.`(\\w+)` " +
+	"(?:ADD INDEX (IF NOT EXISTS )?`(\\w+)` \\(([\\w`, ]+)\\)( IGNORED| INVISIBLE)?" +
+	"|DROP INDEX (IF EXISTS )?`(\\w+)`|ALTER INDEX `(\\w+)` (?:NOT IGNORED|VISIBLE))" +
+	"(?:, ALGORITHM=\\w+)?(?:, LOCK=NONE)?"
 
 // The errors of ALTER TABLE.
 const (
@@ -22,8 +24,8 @@ const (
 func (s *Session) alter(words []string) error {
 	r := s.relation(words[0], words[1])
 	edit := group.IndexEdit{
-		Table: words[0] + "." + words[1], Name: cmp.Or(words[2], words[5], words[6]),
-		Columns: strings.NewReplacer("`", "", " ", "").Replace(words[3]), Hidden: words[4],
+		Table: words[0] + "." + words[1], Name: cmp.Or(words[3], words[7], words[8]),
+		Columns: strings.NewReplacer("`", "", " ", "").Replace(words[4]), Hidden: words[5],
 	}
 	if r == nil {
 		return protocol.Errorf(protocol.ErrNoTable, "Table '%s' doesn't exist", edit.Table)
@@ -31,12 +33,14 @@ func (s *Session) alter(words []string) error {
 	switch exists := slices.Contains(r.indexNames(false), edit.Name); {
 	case !s.Node.ServesData(false):
 		return notReady()
+	case exists && words[2] != "", !exists && words[6] != "":
+		return nil
 	case exists && edit.Columns != "":
 		return protocol.Errorf(errDuplicateIndex, "Duplicate key name '%s'", edit.Name)
 	case !exists && edit.Columns == "":
 		return protocol.Errorf(errNoIndex, "Can't DROP INDEX `%s`; check that it exists", edit.Name)
 	}
-	if words[6] != "" {
+	if words[8] != "" {
 		edit.Columns = r.columnsOf(edit.Name)
 	}
 	for _, n := range s.Node.Engine.Nodes {

@@ -76,13 +76,15 @@ func (f *AtOnce) isBuilt() bool {
 
 func (f *AtOnce) halfDone() bool { return slices.ContainsFunc(f.Copies, f.builtOn) }
 
-// statement passes over the nodes that have the change: one that fails while the others succeed is expelled.
+// statement passes over the nodes that have the change: one that fails while the others succeed is expelled. A drop
+// passes over replicas that never got the index, too.
 func (f *AtOnce) statement(hidden bool) string {
 	sql := f.Change.SQL() + online
 	if hidden {
 		sql = f.Change.HiddenSQL(serverOf(f.Copies[0].Node)) + online
 	}
-	if !f.halfDone() {
+	sparesReplicas := f.Change.Drop && f.Copies.CanRepeat()
+	if !f.halfDone() && !sparesReplicas {
 		return sql
 	}
 	table := "ALTER TABLE " + f.Change.Table.SQL()
@@ -107,6 +109,9 @@ func (f *AtOnce) script() []string {
 
 // Plan returns the plan.
 func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
+	if f.Repeats() {
+		return f.planRepetition(s, session)
+	}
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.script()...)
 	p.Subject = f
 	risk.Add(p, "All writes wait for "+f.Stall.String()+".")
@@ -120,13 +125,17 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 			p.Add(check)
 		}
 	}
-	p.Add(f.Copies.MayAlter())
-	obstacles := strings.Join(addNotes(p, f.notes), "; ")
-	p.Add(actions.Require(obstacles == "", "nothing is in its way", obstacles).RefusedAs(CodeNotHarmless))
+	f.addObstacles(p, f.notes)
 	if f.halfDone() && !f.isBuilt() && serverOf(f.Copies[0].Node).Flavour != model.FlavourMariaDB {
 		p.Reject(actions.NewRefusal(CodeDiffers, "some nodes have the change already, and MySQL cannot pass over them"))
 	}
 	return p
+}
+
+func (f *AtOnce) addObstacles(p *actions.Plan, notes []impact.Note) {
+	p.Add(f.Copies.MayAlter())
+	obstacles := strings.Join(addNotes(p, notes), "; ")
+	p.Add(actions.Require(obstacles == "", "nothing is in its way", obstacles).RefusedAs(CodeNotHarmless))
 }
 
 func isMet(c actions.Check) bool { return c.Verdict == actions.Met }

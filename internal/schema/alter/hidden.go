@@ -33,7 +33,7 @@ const (
 // Hides reports whether the change adds an index, and all servers can hide it at first.
 func (f *AtOnce) Hides() bool {
 	cannot := func(c Copy) bool { return !serverOf(c.Node).HidesIndexes() }
-	return !f.Change.Drop && !slices.ContainsFunc(f.Copies, cannot)
+	return !f.Change.Drop && !f.Repeats() && !slices.ContainsFunc(f.Copies, cannot)
 }
 
 // addSnapshotEffects says what becomes of the transactions that are older than the index.
