@@ -1,7 +1,6 @@
 package statefile
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,12 +15,19 @@ import (
 	"github.com/galeratop/galeratop/internal/process/owned"
 )
 
-// errDamaged marks a file that no release can have written.
+// errDamaged marks a file that is of no use to this release, and is not a newer one's.
 var errDamaged = errors.New("is damaged")
 
-// isDamaged judges a text that does not decode as a T. An object that is valid JSON may be a newer release's.
-func isDamaged(text []byte) bool {
-	return !json.Valid(text) || !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{"))
+// formatVersion is that of all state files, which therefore do not state it. A release that changes the type of a field
+// must write a higher one, as "version" in the outermost object.
+const formatVersion = 1
+
+// isNewer reports whether a text declares a format that this release does not know.
+func isNewer(text []byte) bool {
+	var declared struct {
+		Version int `json:"version"`
+	}
+	return json.Unmarshal(text, &declared) == nil && declared.Version > formatVersion
 }
 
 // copySuffix names the second copy of a file.
@@ -119,15 +125,27 @@ func decode[T any](path string) (T, error) {
 		return none, err
 	}
 	text, err := os.ReadFile(path)
+	if isUnreadable(path, err) {
+		return none, fmt.Errorf("%s %w: %w", path, errDamaged, err)
+	}
 	if err != nil {
 		return none, err
 	}
-	err = json.Unmarshal(text, &content)
-	switch {
-	case err == nil:
-		return content, nil
-	case isDamaged(text):
+	if isNewer(text) {
+		return none, fmt.Errorf("%s was written by a newer galeratop", path)
+	}
+	if err := json.Unmarshal(text, &content); err != nil {
 		return none, fmt.Errorf("%s %w: %w", path, errDamaged, err)
 	}
-	return none, fmt.Errorf("%s may have been written by a newer galeratop: %w", path, err)
+	return content, nil
+}
+
+// isUnreadable reports whether a failure to read lies with the file itself. It may instead lie with its directory, or
+// pass, as a lack of file descriptors does.
+func isUnreadable(path string, err error) bool {
+	if !errors.Is(err, syscall.EACCES) && !errors.Is(err, syscall.EIO) && !errors.Is(err, syscall.EISDIR) {
+		return false
+	}
+	_, err = os.Lstat(path)
+	return err == nil
 }

@@ -1,6 +1,7 @@
 package statefile
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"sync"
@@ -56,7 +57,7 @@ func fileWith(t *testing.T, name, text string) File[map[string]int] {
 }
 
 func TestADamagedFileIsSetAsideAndReportedOnce(t *testing.T) {
-	for _, text := range []string{"", `{"a":`, "\x00\x00", "[]"} {
+	for _, text := range []string{"", `{"a":`, "\x00\x00", "[]", `{"a": "b"}`, `{"version": 1, "a": []}`} {
 		f := fileWith(t, "seen.json", text)
 		for range 2 {
 			if got, err := f.Read(); err != nil || len(got) > 0 {
@@ -73,8 +74,29 @@ func TestADamagedFileIsSetAsideAndReportedOnce(t *testing.T) {
 	}
 }
 
+func TestAFileThatCannotBeReadIsSetAsideAndReportedOnce(t *testing.T) {
+	for name, spoil := range map[string]func(path string) error{
+		"a directory": func(path string) error { return errors.Join(os.Remove(path), os.Mkdir(path, 0o700)) },
+		"no rights":   func(path string) error { return os.Chmod(path, 0) },
+	} {
+		f := fileWith(t, "seen.json", "{}")
+		if err := spoil(f.Path); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := os.ReadFile(f.Path); err == nil {
+			continue // root needs no rights
+		}
+		_, first := f.Read()
+		_, second := f.Read()
+		aside, _ := filepath.Glob(f.Path + ".damaged-*")
+		if told := TakeRepairs(); first != nil || second != nil || len(told) != 1 || len(aside) != 1 {
+			t.Errorf("%s: %v, %v, told %q and kept %q; want no error and one of each", name, first, second, told, aside)
+		}
+	}
+}
+
 func TestAFileOfANewerReleaseIsNeitherReadNorReplaced(t *testing.T) {
-	const newer = `{"a": {"version": 2}}`
+	const newer = `{"version": 2, "a": {}}`
 	f := fileWith(t, "seen.json", newer)
 	_, readErr := f.Read()
 	_, updateErr := f.Update(func(*map[string]int) bool { return true })
