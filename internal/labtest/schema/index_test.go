@@ -226,3 +226,24 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	actiontest.Must(t, run(instant, "shop"))
 	expect("`note`", "db1 db2 db3", false)
 }
+
+func TestAChangeNodeByNodeReachesAnAsynchronousReplica(t *testing.T) {
+	c := cluster.Start(t, 2, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
+	scene.Exec(t, c.Node(1), mayAlter)
+	scene.AllSynced(t, c)
+	replica, err := c.Plain(t.Context())
+	actiontest.Must(t, err)
+	scene.Exec(t, replica, "SET GLOBAL server_id = 98")
+	actiontest.Must(t, replica.Follow(t.Context(), c.Node(2)))
+	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
+	o := inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}
+	hands := &program.Typist{Answers: []string{"node-by-node", "shop", "q"}}
+	actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))
+	var name, definition string
+	for end := time.Now().Add(10 * time.Second); !strings.Contains(definition, "by_a"); time.Sleep(time.Second / 5) {
+		if time.Now().After(end) {
+			t.Fatalf("want the index on the replica, got %s", definition)
+		}
+		actiontest.Must(t, replica.DB().QueryRowContext(t.Context(), "SHOW CREATE TABLE shop.t").Scan(&name, &definition))
+	}
+}
