@@ -30,10 +30,19 @@ var primaryRows = []*nodeRow{{
 		return out
 	},
 	effects: func(c *Case) []string {
-		return []string{
+		out := []string{
 			"The component of " + c.company() + " becomes Primary and takes writes again.",
 			"Nodes that can reach it later join it, by IST if they are behind.",
 		}
+		var silent int64
+		for _, n := range c.maybeRunning() {
+			silent += judge.Weight(n)
+		}
+		if silent > judge.Weight(c.node) {
+			out = append(out, "If galeratop serve runs on its host, it may admit no clients until root creates "+
+				judge.DisableFile+".NAME there for each lost node.")
+		}
+		return out
 	},
 	verify: "The status is polled until the node is Primary and Synced, for up to 30 s.",
 	checkEffect: func(c *Case) (actions.Stage, string) {

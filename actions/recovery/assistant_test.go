@@ -107,7 +107,10 @@ func TestHostReadingsOfARunAreReused(t *testing.T) {
 }
 
 func TestAMemoryThatCannotBeReadStopsEverything(t *testing.T) {
-	path := t.TempDir() // a directory cannot be read as a file
+	path := filepath.Join(t.TempDir(), "apart.json")
+	if err := os.WriteFile(path, []byte(`{"version": 2}`), 0o600); err != nil { // a newer release's is not set aside
+		t.Fatal(err)
+	}
 	expect(t, "unreadable", newAssistant(t, oneStopped(), path).Next(), "memory refused: choices-unreadable", path)
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
@@ -65,6 +66,31 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 		m.Means = prose.Join(append(out, m.Means)...)
 	}
 	return m
+}
+
+// admitThroughServe returns the step that tells serve that the lost nodes are gone, if they outweigh the survivors. By
+// itself it cannot tell this recovery from a bootstrap by accident: it has a state directory of its own, and the
+// servers show the same after both.
+func admitThroughServe(survivors, lost []*node) []steps.ManualCommand {
+	var margin int64
+	for _, n := range survivors {
+		margin += judge.Weight(n.Node)
+	}
+	for _, n := range lost {
+		margin -= judge.Weight(n.Node)
+	}
+	if margin >= 0 {
+		return nil
+	}
+	touch := []string{"touch"}
+	for _, n := range lost {
+		touch = append(touch, judge.DisableFile+"."+n.Name)
+	}
+	return []steps.ManualCommand{{
+		Node: names(survivors), Line: host.Line(touch),
+		Why: "as root, if galeratop serve runs there, and wherever it has --require-majority: it admits no clients " +
+			"until these files say that the majority is gone. Remove them when those nodes are back or replaced",
+	}}
 }
 
 // StillOut says which nodes a recovery has taken out at load balancers and not returned.

@@ -169,6 +169,7 @@ func healthy(w *world) *steps.Move {
 				"returns. Then run recover, which says when to open the port again.")
 		}
 	}
+	m.ByHand = append(m.ByHand, admitThroughServe(members, left)...)
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
 		m.Lost = w.lostByNewHistory(f)
 		means = append(means, "The cluster was bootstrapped again without these writes, before this recovery. "+

@@ -27,6 +27,31 @@ func allIsolated() fixture {
 	return t
 }
 
+func TestARecoveryWithoutTheMajorityEndsWithTheStepForServe(t *testing.T) {
+	const touch = "touch /var/tmp/clustercheck.disabled.db2 /var/tmp/clustercheck.disabled.db3"
+	for _, c := range []struct {
+		left, lost []int
+		want       []string
+	}{{[]int{1}, []int{2, 3}, []string{touch}}, {[]int{1, 2}, []int{3}, nil}} {
+		w := newFixture(3)
+		w.gone(c.lost...)
+		w.view(c.left...)
+		w.running(1)
+		for _, i := range c.lost {
+			w.unreadable(i)
+			w.declare(w.node(i).Name + " is dead")
+		}
+		m := w.next()
+		var lines []string
+		for _, command := range m.ByHand {
+			lines = append(lines, command.Line)
+		}
+		if m.Code != "incomplete" || !slices.Equal(lines, c.want) {
+			t.Errorf("without %v: %s with %q, want incomplete with %q", c.lost, m.Code, lines, c.want)
+		}
+	}
+}
+
 func TestALostQuorum(t *testing.T) {
 	both := []string{"db2 is dead", "db3 is dead"}
 	for _, c := range []struct {

@@ -69,7 +69,7 @@ func (m *Memory) noteView(r *Ruling) {
 	v := view{}
 	for _, n := range r.nodes {
 		if r.kept.lists(n) {
-			v[n.ID] = weightOf(n.Node)
+			v[n.ID] = Weight(n.Node)
 		}
 	}
 	m.views = append(slices.DeleteFunc(m.views, func(old view) bool { return maps.Equal(old, v) }), v)

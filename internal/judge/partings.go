@@ -120,7 +120,7 @@ func (r *Ruling) ranked(p *model.Parting) []int {
 
 func (r *Ruling) weightOfSide(s model.PartedSide) (weight int64) {
 	for _, n := range r.nodesOf(s) {
-		weight += weightOf(n.Node)
+		weight += Weight(n.Node)
 	}
 	return weight
 }

@@ -15,6 +15,9 @@ const (
 	graceFor = 6 * time.Second
 )
 
+// DisableFile is where serve looks by default for a person's word that a node is out, with "." and its name appended.
+const DisableFile = "/var/tmp/clustercheck.disabled"
+
 // Policy is what the asker knows or wants beyond the snapshot. Nodes are given by their IDs.
 type Policy struct {
 	Donors bool // donors and desynced nodes are as good as others

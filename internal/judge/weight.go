@@ -8,7 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func weightOf(n *model.Node) int64 {
+// Weight returns what a node counts in a choice of sides: its pc.weight, or 1 if that is unknown.
+func Weight(n *model.Node) int64 {
 	if w, known := galera.WeightOf(n); known {
 		return w
 	}
@@ -40,7 +41,7 @@ func (r *Ruling) weigh(views []view) (total int64) {
 // weightIn starts from what a side reports, since that includes arbitrators.
 func (r *Ruling) weightIn(common view, s *side) int64 {
 	status := s.newest.Status()
-	weight, of := status.ClusterWeight.Or(0), weightOf
+	weight, of := status.ClusterWeight.Or(0), Weight
 	if weight <= 0 {
 		weight, of = status.ClusterSize.Or(0), func(*model.Node) int64 { return 1 }
 	}
@@ -89,7 +90,7 @@ func (r *Ruling) hiddenWeight(s *side) (weight int64) {
 			continue
 		}
 		if member && n.mayRunUnseen() && !n.shut && !s.lists(n) && !r.hasMoved(n, s) {
-			weight += weightOf(n.Node)
+			weight += Weight(n.Node)
 		}
 	}
 	return weight
