@@ -15,6 +15,7 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -139,7 +140,8 @@ func (b *balancerConfig) endpoint() (string, error) {
 		return "", errors.New("must not hold an account: use user and password")
 	case b.kind() == model.BalancerMaxScale && !isURL(address):
 		parsed, err := parseAddress(address)
-		if err != nil || strings.HasPrefix(address, "/") {
+		// The password crosses the network in clear only if a person has written http://.
+		if err != nil || !galera.IsLoopback(parsed.join(maxScalePort)) {
 			return "", errors.New("must be the URL of the REST API, such as https://lb1:8989")
 		}
 		return "http://" + parsed.join(maxScalePort), nil
