@@ -55,7 +55,8 @@ func (a *app) serve() *cobra.Command {
 	fs.BoolVar(&o.ReadOnly, "available-when-readonly", true, "pass nodes with read_only; =false fails them")
 	fs.DurationVar(&o.MaxLag, "max-lag", judge.MaxLag, "fail a node that is further behind the others; 0 for no limit")
 	fs.BoolVar(&o.RequireMajority, "require-majority", false, "fail a Primary Component that the unreachable members outweigh")
-	fs.StringVar(&o.DisableFile, "disable-file", judge.DisableFile, "fail a node while this file exists with .NAME appended")
+	fs.StringVar(&o.DisableFile, "disable-file", judge.DisableFile,
+		"fail a node while this file exists with .NAME appended")
 	return c
 }
 

@@ -43,7 +43,8 @@ func TestAMistakeInABalancerNamesItsTable(t *testing.T) {
 		"", "kind = 'nginx'\naddress = '/b'", "kind = 'haproxy'", "kind = 'haproxy'\naddress = 'lb1'",
 		"kind = 'haproxy'\naddress = '/a'", "kind = 'haproxy'\naddress = 'ftp://lb1'", "kind = 'proxysql'\naddress = 'lb1'",
 		"kind = 'haproxy'\naddress = 'http://dba:hunter2@lb1/'", "kind = 'haproxy'\naddress = 'http://lb1/'\nssl_mode = 'REQUIRED'",
-		"kind = 'haproxy'\naddress = '/b,fork'\nhost = 'lb1'", "kind = 'maxscale'\naddress = 'http://lb1'\nuser = 'u'\nhost = 'lb1'",
+		"kind = 'haproxy'\naddress = '/b,fork'\nhost = 'lb1'",
+		"kind = 'maxscale'\naddress = 'http://lb1'\nuser = 'u'\nhost = 'lb1'",
 		"kind = 'maxscale'\naddress = 'lb1'\nuser = 'u'", "kind = 'maxscale'\naddress = '/b'\nuser = 'u'",
 		socket + "name = 'a'", socket + "host = '-oProxyCommand=x'", socket + "user = 'u'", socket + "writes = ['p']\nreads = ['p']",
 	} {

@@ -43,10 +43,8 @@ func (t *progress) indexMove() Move {
 		return Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: failureText(failed)}
 	case t.copies.Gone() && len(t.runs) > 0:
 		return Move{Kind: Finished, Code: "table-gone", Why: "the table no longer exists"}
-	case len(t.left) == 0 && t.isUnlogged():
-		return t.repeatForReplicas()
 	case len(t.left) == 0:
-		return t.whenQuiet(t.compare())
+		return t.finish()
 	case t.node == nil:
 		return Move{Kind: Refused, Code: actions.CodeNodeGone, Node: t.left[0], Why: t.left[0] + " is no longer known"}
 	case t.order.Index.AtOnce:
@@ -89,8 +87,10 @@ func (v *View) repeats(s *model.Snapshot) bool {
 	return v.copies.CanRepeat() && (!mayCutCall || alter.HasReplicas(s))
 }
 
-func (t *progress) repeatForReplicas() Move {
-	if end := t.whenQuiet(t.compare()); end.Kind != Finished {
+// finish ends a change that all nodes have, after its repetition for replicas.
+func (t *progress) finish() Move {
+	end := t.whenQuiet(t.compare())
+	if end.Kind != Finished || !t.isUnlogged() {
 		return end
 	}
 	if t.atOnce == nil || !t.atOnce.Repeats() {

@@ -244,6 +244,7 @@ func TestAChangeNodeByNodeReachesAnAsynchronousReplica(t *testing.T) {
 		if time.Now().After(end) {
 			t.Fatalf("want the index on the replica, got %s", definition)
 		}
-		actiontest.Must(t, replica.DB().QueryRowContext(t.Context(), "SHOW CREATE TABLE shop.t").Scan(&name, &definition))
+		row := replica.DB().QueryRowContext(t.Context(), "SHOW CREATE TABLE shop.t")
+		actiontest.Must(t, row.Scan(&name, &definition))
 	}
 }
