@@ -140,9 +140,12 @@ func (b *balancerConfig) endpoint() (string, error) {
 		return "", errors.New("must not hold an account: use user and password")
 	case b.kind() == model.BalancerMaxScale && !isURL(address):
 		parsed, err := parseAddress(address)
-		// The password crosses the network in clear only if a person has written http://.
-		if err != nil || !galera.IsLoopback(parsed.join(maxScalePort)) {
+		if err != nil || strings.HasPrefix(address, "/") {
 			return "", errors.New("must be the URL of the REST API, such as https://lb1:8989")
+		}
+		// The password crosses the network in clear only if a person has written http://.
+		if !galera.IsLoopback(parsed.join(maxScalePort)) {
+			return "https://" + parsed.join(maxScalePort), nil
 		}
 		return "http://" + parsed.join(maxScalePort), nil
 	case b.kind() != model.BalancerProxySQL && isURL(address):

@@ -24,6 +24,7 @@ func TestBalancersAreTakenAsPeopleWriteThem(t *testing.T) {
 		"kind = 'haproxy'\naddress = 'http://lb1:8404'\nname = 'left'":        "left http://lb1:8404/",
 		"kind = 'proxysql'\naddress = 'lb1'\nuser = 'u'":                      "lb1 lb1:6032",
 		"kind = 'maxscale'\naddress = '127.0.0.1'\nuser = 'u'":                "127.0.0.1 http://127.0.0.1:8989",
+		"kind = 'maxscale'\naddress = 'lb1'\nuser = 'u'":                      "lb1 https://lb1:8989",
 		"kind = 'maxscale'\naddress = 'https://[fd00::1]:89/v1/'\nuser = 'u'": "fd00::1 https://[fd00::1]:89",
 	} {
 		w.config(balanced + balancer1 + text)
@@ -45,7 +46,7 @@ func TestAMistakeInABalancerNamesItsTable(t *testing.T) {
 		"kind = 'haproxy'\naddress = 'http://dba:hunter2@lb1/'", "kind = 'haproxy'\naddress = 'http://lb1/'\nssl_mode = 'REQUIRED'",
 		"kind = 'haproxy'\naddress = '/b,fork'\nhost = 'lb1'",
 		"kind = 'maxscale'\naddress = 'http://lb1'\nuser = 'u'\nhost = 'lb1'",
-		"kind = 'maxscale'\naddress = 'lb1'\nuser = 'u'", "kind = 'maxscale'\naddress = '/b'\nuser = 'u'",
+		"kind = 'maxscale'\naddress = '/b'\nuser = 'u'",
 		socket + "name = 'a'", socket + "host = '-oProxyCommand=x'", socket + "user = 'u'", socket + "writes = ['p']\nreads = ['p']",
 	} {
 		w.config(balanced + first + balancer1 + text + "\n")
