@@ -86,7 +86,10 @@ func (cr *crash) stopServers() *steps.Move {
 	if len(list) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(list, func(a, b *node) int { return bit(b.loopsForEver()) - bit(a.loopsForEver()) })
+	// The oldest view goes first, so that only the newest can be restored by those that are left.
+	slices.SortStableFunc(list, func(a, b *node) int {
+		return cmp.Or(bit(b.loopsForEver())-bit(a.loopsForEver()), cmp.Compare(a.savedViewNumber(), b.savedViewNumber()))
+	})
 	n := list[0]
 	if i := slices.IndexFunc(list, (*node).recovers); i >= 0 && !n.loops() {
 		return cr.awaitRecovery(list[i])
@@ -108,7 +111,7 @@ func (cr *crash) stopServers() *steps.Move {
 	}
 	out.Means = strings.TrimSpace(vain + " " + out.Means)
 	m.Instead = cr.stopOrKill(n, out)
-	hopeless := vain != "" || n.loopsForEver() || cr.waitIsPointless(n)
+	hopeless := vain != "" || n.loopsForEver() || cr.waitIsPointless(n, list)
 	if hopeless && (m.Instead.Kind == steps.Act || n.reading == nil) {
 		return m.Instead
 	}
@@ -130,7 +133,8 @@ func stopOfAll(list members, found []model.Evidence) steps.Move {
 		}
 	}
 	if len(rest) > 0 {
-		out.Will = []string{names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " then stopped in the same way."}
+		out.Will = []string{names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " then stopped in the same way, " +
+			"unless the cluster re-forms."}
 	}
 	return out
 }
@@ -162,7 +166,7 @@ func (n *node) whyLoops() string {
 
 // waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for
 // the same reason, it is ignoring a stop, it was voted out, or Puppet has started it with no group to re-form.
-func (cr *crash) waitIsPointless(n *node) bool {
+func (cr *crash) waitIsPointless(n *node, waiting members) bool {
 	noSavedView := n.state == unresponsive && n.reading.State.Gvwstate.Value == nil
 	if n.wasOutvoted() || (n.startedByOther && noSavedView) {
 		return true
@@ -170,7 +174,8 @@ func (cr *crash) waitIsPointless(n *node) bool {
 	if n.stopping() && n.ignoredStop {
 		return true
 	}
-	return cr.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || len(cr.deadIDs()) > 0
+	agreed := cr.agreed(steps.Order{Node: n.ID, Action: service.Stop})
+	return (agreed && !willReunite(waiting)) || len(cr.deadIDs()) > 0
 }
 
 // findPositions requires the position of every stopped node.

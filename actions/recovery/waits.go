@@ -3,9 +3,11 @@ package recovery
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/clue"
@@ -56,23 +58,13 @@ var (
 	// recoveryLine is logged while InnoDB or the gcache recovers, and groupLine while a server looks for its group.
 	recoveryLine = regexp.MustCompile(`(?i)InnoDB.*(recover|redo log|batch|rolling back)|GCache.*scan|Recovering GCache`)
 	groupLine    = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM|reconnecting to`)
-	outsideLine  = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM`)
-	primaryLine  = regexp.MustCompile(`primary = yes|ready for connections`)
 	closingLine  = regexp.MustCompile(`SELF-LEAVE|-> CLOSED|[Ss]hutdown`)
 	endLine      = regexp.MustCompile(`ready for connections|\[ERROR\]|Recovered position`)
 )
 
 // loggedLast reports whether the log has a line of one kind, and none of the others after it.
 func loggedLast(r *actions.Reading, kind *regexp.Regexp, others ...*regexp.Regexp) bool {
-	for _, line := range slices.Backward(r.State.Log.Value.Lines) {
-		if slices.ContainsFunc(others, func(o *regexp.Regexp) bool { return o.MatchString(line) }) {
-			return false
-		}
-		if kind.MatchString(line) {
-			return true
-		}
-	}
-	return false
+	return r.State.LastLogged(kind, others...) != ""
 }
 
 // recovers reports whether a server is in its crash recovery, which a stop would make start over.
@@ -98,7 +90,7 @@ func (n *node) mayServe(anyPrimary bool) bool {
 	case o != nil && o.Ready, judge.IsMember(n.Node) && !transfers(n.reading):
 		return true
 	}
-	shownOut := server.Starting || server.Loops || n.stopping() || loggedLast(n.reading, outsideLine, primaryLine)
+	shownOut := server.Starting || server.Loops || n.stopping() || loggedLast(n.reading, host.OutsideLine, host.PrimaryLine)
 	return !anyPrimary && !shownOut
 }
 
@@ -107,7 +99,7 @@ func (n *node) mayServe(anyPrimary bool) bool {
 func whyNoReunion(waiting members) string {
 	var saved members
 	for _, n := range waiting {
-		if n.state != unresponsive || !n.reading.State.Gvwstate.Known() || loggedLast(n.reading, primaryLine, groupLine) {
+		if n.state != unresponsive || !n.reading.State.Gvwstate.Known() || loggedLast(n.reading, host.PrimaryLine, groupLine) {
 			return ""
 		}
 		if n.reading.State.Gvwstate.Value != nil { // a server without it gives up by itself
@@ -127,6 +119,22 @@ func whyNoReunion(waiting members) string {
 			" in gvwstate.dat, and only " + names(saved) + phrase.Agree(len(saved), " is", " are") + " waiting."
 	}
 	return ""
+}
+
+// savedViewNumber returns the number of the view in the node's gvwstate.dat, or 0.
+func (n *node) savedViewNumber() int64 {
+	if n.state != unresponsive || n.reading.State.Gvwstate.Value == nil {
+		return 0
+	}
+	id := n.reading.State.Gvwstate.Value.ViewID
+	return model.ParseNum(id[strings.LastIndex(id, " ")+1:]).V
+}
+
+// willReunite reports whether the servers that wait are exactly those of the view that they have saved. Galera then
+// restores it within seconds, as it does once the servers of earlier views are stopped.
+func willReunite(waiting members) bool {
+	lacksView := func(n *node) bool { return n.savedViewNumber() == 0 || n.stopping() || n.loops() }
+	return !slices.ContainsFunc(waiting, lacksView) && whyNoReunion(waiting) == ""
 }
 
 // withoutVainWait makes the alternative of a wait the default, once nothing shows that the wait will end.
@@ -180,7 +188,7 @@ func (n *node) awaitsGroup() bool {
 	if !n.reading.State.Server.Value.Starting { // only systemd tells that; elsewhere, the closed port does
 		return n.waitsOutside() && n.Failure != nil && n.Failure.Kind == model.FailRefused
 	}
-	return !n.recovers() && loggedLast(n.reading, groupLine, primaryLine, recoveryLine)
+	return !n.recovers() && loggedLast(n.reading, groupLine, host.PrimaryLine, recoveryLine)
 }
 
 // waitsOutside reports whether the log of a server shows it outside a Primary Component, and no shutdown since. A
@@ -189,5 +197,5 @@ func (n *node) waitsOutside() bool {
 	if n.state != unresponsive || transfers(n.reading) || n.recovers() {
 		return false
 	}
-	return loggedLast(n.reading, outsideLine, primaryLine, recoveryLine, closingLine)
+	return loggedLast(n.reading, host.OutsideLine, host.PrimaryLine, recoveryLine, closingLine)
 }

@@ -32,13 +32,14 @@ func (t fixture) watch(span time.Duration) {
 
 func TestAWaitNeedsEvidenceThatItCanEnd(t *testing.T) {
 	const waits, stops = "full-crash watch: no-group", "full-crash act service-stop db1"
+	const stopsOldest = "full-crash act service-stop db3"
 	third := func(f fixture) *host.State { return f.Readings["db3:3306"].State }
 	for name, c := range map[string]struct {
 		change     func(fixture)
 		now, later string
 	}{
 		"equal views":      {func(fixture) {}, waits, stops},
-		"different views":  {func(f fixture) { third(f).Gvwstate.Value.ViewID = "3 a 2" }, stops, stops},
+		"different views":  {func(f fixture) { third(f).Gvwstate.Value.ViewID = "3 a 2" }, stopsOldest, stopsOldest},
 		"an unknown view":  {func(f fixture) { third(f).Gvwstate.Unknown = "denied" }, waits, stops},
 		"a member is down": {func(f fixture) { f.crashed(3, 1003) }, stops, stops},
 		"the unit recovers a position": {func(f fixture) {
@@ -61,6 +62,19 @@ func TestAWaitNeedsEvidenceThatItCanEnd(t *testing.T) {
 		f.watch(stallLimit)
 		expect(t, name+", later", f.next(), c.later)
 	}
+}
+
+func TestServersThatCanReformAreAwaitedAlthoughTheirStopWasConfirmed(t *testing.T) {
+	f := allWaiting()
+	f.crashed(1, 1001)
+	f.Choices.Agreed = map[steps.Order]time.Time{}
+	for _, id := range []string{"db2:3306", "db3:3306"} {
+		f.Readings[id].State.Gvwstate.Value = &host.Gvwstate{ViewID: "3 b 4", Members: []string{"b", "c"}}
+		f.Choices.Agreed[steps.Order{Node: id, Action: service.Stop}] = f.Snapshot.At
+	}
+	expect(t, "at first", f.next(), "full-crash watch: no-group")
+	f.watch(stallLimit)
+	expect(t, "in vain", f.next(), "full-crash act service-stop db2")
 }
 
 func TestNoBootstrapIsOfferedBesideARunningArbitrator(t *testing.T) {

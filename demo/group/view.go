@@ -268,9 +268,24 @@ func (e *Engine) leave(n *Node) {
 	e.install(next)
 }
 
+// isRestorable reports whether the servers that wait after a crash are exactly those of their last view, as they can
+// be once another has left.
+func (e *Engine) isRestorable(v *view) bool {
+	if v.Primary || v.frozen || v.SuspectSince > 0 || len(v.last) != len(v.Members) {
+		return false
+	}
+	runs := slices.ContainsFunc(v.Members, func(n *Node) bool { return n.Life == LifeRunning })
+	lacksOne := slices.ContainsFunc(v.last, func(x vote) bool { return !x.presentIn(v.Members) })
+	return !runs && !lacksOne && e.inReach(v.Members[0]) == len(v.last)
+}
+
 // merge joins components that reach one another. Two Primary Components stay separate, without an error.
 func (e *Engine) merge() {
 	for i, v := range e.Views {
+		if e.isRestorable(v) {
+			e.unite(v, &view{})
+			return
+		}
 		for _, w := range e.Views[i+1:] {
 			if v.SuspectSince > 0 || w.SuspectSince > 0 || v.frozen || w.frozen || (v.Primary && w.Primary) ||
 				!v.Members[0].reaches(w.Members[0]) {
