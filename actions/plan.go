@@ -140,6 +140,8 @@ type Plan struct {
 	By string
 	// GivenUp are the names of nodes whose side of a split brain this plan gives up.
 	GivenUp []string
+	// Outside are the IDs of the nodes that the plan takes to be outside any Primary Component; see Run.Recheck.
+	Outside []string
 	// Places are where the plan takes its node out, or returns it. Those where somebody has done so before are not among them.
 	Places []Place
 	// Refused says why the plan may not be run; "" when it may.

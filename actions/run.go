@@ -347,6 +347,11 @@ func (r *Run) step(ctx context.Context, i int) string {
 		_ = r.Record(i, Outcome{Stage: Stopped, Text: prose.Sentence(reason)}, 0)
 		return ""
 	}
+	if i == 0 { // a later step may follow the node's own start
+		if refusal := r.Recheck(ctx); refusal != nil {
+			return r.stopAs(refusal.Code, refusal.Text)
+		}
+	}
 	r.Publish(Progress{Step: i, Stage: Running})
 	begin := time.Now()
 	o := r.action.Execute(ctx, r, i)

@@ -36,6 +36,9 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		if err != nil {
 			return done, err
 		}
+		if err := s.recheck(ctx); err != nil {
+			return done, err
+		}
 		c.OnLine = line
 		d := StepResult{Line: Line(c.Argv)}
 		if argv, err := way.Argv(name, c); err == nil {
@@ -63,6 +66,20 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		return done, confirmHold(ctx, w, name, facts)
 	}
 	return done, s.awaitServer(ctx, w, name, op, facts)
+}
+
+// Rechecking returns a copy of the service that calls check just before each command, and stops at its error.
+func (s *Service) Rechecking(check func(context.Context) error) *Service {
+	checked := *s
+	checked.check = check
+	return &checked
+}
+
+func (s *Service) recheck(ctx context.Context) error {
+	if s.check == nil {
+		return nil
+	}
+	return s.check(ctx)
 }
 
 // provenStopped fails unless no server is running on the node's data. It returns the node's container, or nil on a host.

@@ -2,6 +2,7 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -99,10 +100,11 @@ type Service struct {
 	unitActive   bool
 	positionless bool // see Unit
 	state        errorlog.Unit
-	loaded       []string // the units that the host has
-	held         string   // see State.Hold
-	engine       *engine  // set if the server is the command of a container
-	paused       bool     // that container
+	loaded       []string                    // the units that the host has
+	held         string                      // see State.Hold
+	engine       *engine                     // set if the server is the command of a container
+	paused       bool                        // that container
+	check        func(context.Context) error // see Rechecking
 }
 
 // Steps returns the commands of an operation, in order.

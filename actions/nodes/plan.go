@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
@@ -135,6 +136,9 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		return p
 	}
 	p.Title = row.formatTitle(c.node.Name, c.value)
+	if leaves := slices.Contains(row.does, effect.QuorumStays); leaves && !actions.Serves(subject.before) {
+		p.Outside = []string{c.node.ID}
+	}
 	if p.Word = actions.ConfirmName(c.Snapshot, c.node); p.Level == actions.LevelCluster {
 		p.Word = p.Cluster
 	}

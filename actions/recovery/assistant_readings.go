@@ -194,7 +194,7 @@ func isUnread(r *actions.Reading) bool {
 
 // overtaken are the refusals which mean that the plan is out of date. They say nothing about the node's data.
 var overtaken = []string{
-	service.CodeLocked, actions.CodeChangedByOther, "server-running", "server-answers",
+	service.CodeLocked, actions.CodeChangedByOther, actions.CodeRejoined, "server-running", "server-answers",
 	actions.CodeStale, "reading-stale", "host-unread", "cancelled",
 }
 

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -49,7 +50,7 @@ func kill(ctx context.Context, w *hostWork) error {
 	const tries, restartTime = 8, 2 * time.Second
 	for try := 1; ; try++ {
 		err := runOperation(host.Kill)(ctx, w)
-		if !w.subject.initial.State.Server.Value.Loops || try == tries {
+		if !w.subject.initial.State.Server.Value.Loops || try == tries || errors.As(err, new(rejoinedError)) {
 			return err
 		}
 		time.Sleep(restartTime)

@@ -35,7 +35,7 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 func newSubject(s *model.Snapshot, row *hostRow, o actions.HostOrder) *hostSubject {
 	subject := &hostSubject{
 		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*actions.Reading{},
-		locks: map[string]*host.Lock{},
+		locks: map[string]*host.Lock{}, outside: outsiders(s, row, o.Node),
 	}
 	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *actions.Reading) int { return a.At.Compare(b.At) })...)
 	subject.initial = subject.readings[o.Node]
@@ -72,7 +72,7 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 		Action: row.id, Cluster: cmp.Or(session.Cluster, c.Cluster), Level: session.Raise(row.level),
 		Unknowns: slices.Clone(row.unknowns), Verify: row.verify, Undo: row.undo, Declared: c.declared,
 		Subject: c.subject, Tick: c.Tick, Session: session,
-		Host: c.subject.order.Node, Replaces: row.replaces,
+		Host: c.subject.order.Node, Replaces: row.replaces, Outside: c.subject.outside,
 	}
 	if c.node == nil {
 		p.Title = strings.ReplaceAll(row.title, "{node}", c.subject.order.Node)

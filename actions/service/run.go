@@ -28,6 +28,8 @@ type hostWork struct {
 	host  string
 	facts host.Facts
 	ran   []string // the command lines started
+	// started is set once the task has started the server, which is then meant to join.
+	started bool
 }
 
 // report shows a line of output and keeps it.
@@ -129,12 +131,13 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: prose.Join(notRun,
 			reason)}
 	}
-	if row.endsServer() && c.beganToAnswer(ctx, &r.Runner.Options) {
-		text := notRun + " " + c.node.Name + " has just finished starting, and may be serving clients."
-		return actions.Outcome{Stage: actions.Stopped, Code: codeServerAnswers, Text: text}
-	}
 	name, _ := c.hosts.Of(c.node)
 	w := &hostWork{hostCase: c, run: r, step: step, host: name, facts: c.facts()}
+	if row.endsServer() { // before it is closed to its clients, or held
+		if err := w.recheck(ctx); err != nil {
+			return w.outcome(err)
+		}
+	}
 	subject.begin(r.Runner.Options.Clock())
 	r.Runner.TrackReadings(subject.order.Node, subject)
 	out := w.outcome(w.runTask(ctx, &row.tasks[step]))
@@ -178,6 +181,9 @@ func (w *hostWork) outcome(err error) actions.Outcome {
 	e, known := errors.AsType[*host.Error](err)
 	switch {
 	case err == nil:
+	case errors.As(err, new(rejoinedError)):
+		out.Stage, out.Code = actions.Stopped, actions.CodeRejoined
+		out.Text = prose.Join(err.Error(), "The rest of the step was not run.")
 	case errors.Is(err, context.Canceled):
 		out.Text = "The command was cancelled, but it may continue on the host."
 	case known && !e.Begun:
@@ -239,8 +245,15 @@ func runOperation(op host.Operation) func(context.Context, *hostWork) error {
 		if err != nil {
 			return err
 		}
+		service := w.reading().Service
+		if w.started = w.started || op == host.Start; !w.started && op != host.Hold && op != host.Lift {
+			service = service.Rechecking(w.recheck)
+		}
+		done, err := service.Do(ctx, w.hosts.Transport, w.host, op, w.facts, w.report)
+		if errors.As(err, new(rejoinedError)) {
+			lines = lines[:len(done)]
+		}
 		w.ran = append(w.ran, lines...)
-		_, err = w.reading().Service.Do(ctx, w.hosts.Transport, w.host, op, w.facts, w.report)
 		return err
 	}
 }

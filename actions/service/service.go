@@ -87,10 +87,11 @@ const (
 
 // hostSubject is what a plan for a node's host works on.
 type hostSubject struct {
-	row    *hostRow
-	order  actions.HostOrder
-	before *model.Node // when the plan was first made
-	stamp  string      // planning time, used in the names of backups
+	row     *hostRow
+	order   actions.HostOrder
+	before  *model.Node // when the plan was first made
+	outside []string    // see actions.Plan
+	stamp   string      // planning time, used in the names of backups
 	// announcedSST is set if the plan has said from the start that its node may get an SST.
 	announcedSST bool
 	byBackup     bool // that SST uses sst.Method, and not the configured one

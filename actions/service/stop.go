@@ -2,13 +2,11 @@ package service
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -43,30 +41,16 @@ func stop(ctx context.Context, w *hostWork) error {
 	if err == nil || brief.Err() == nil || ctx.Err() != nil {
 		return err
 	}
-	// It may have got ready just before the signal, and is then shutting down in order.
-	if n := w.run.Runner.Latest().Node(w.node.ID); n == nil || n.Sample != nil && n.Sample.At.After(w.At) {
-		return runOperation(host.Stop)(ctx, w)
+	// A server that has got ready meanwhile acts on the stop, and shuts down in order.
+	if n := w.run.Runner.Latest().Node(w.node.ID); n == nil || (n.Sample != nil && n.Sample.At.After(w.At)) {
+		return nil
 	}
-	return runOperation(host.Kill)(ctx, w)
+	if err = runOperation(host.Kill)(ctx, w); errors.As(err, new(rejoinedError)) {
+		return nil
+	}
+	return err
 }
 
 const codeServerAnswers = "server-answers"
 
 func (row *hostRow) endsServer() bool { return row.id == Stop || row.id == Kill }
-
-// beganToAnswer reports whether a server has opened its port since the snapshot. No guard has counted it as a member,
-// and by now it may be the only one that serves clients.
-func (c *hostCase) beganToAnswer(ctx context.Context, options *actions.Options) bool {
-	const limit = 2 * time.Second
-	if c.node.Failure == nil || c.node.Failure.Kind != model.FailRefused {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	session, err := ask.Dial(ctx, options.Driver, c.node.Address, model.Num{})
-	if err != nil {
-		return false
-	}
-	session.Close()
-	return true
-}

@@ -107,7 +107,7 @@ func TestAServerThatHasJustBegunToAnswerIsNotStopped(t *testing.T) {
 		p := allowed(c, "db2", Stop)
 		// The run reaches a server there, while the snapshots still have a closed port.
 		c.Options.Driver = func(string) (*mysql.Config, error) { return sim.Driver(sim.Addresses()[0]) }
-		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped || result.Code != codeServerAnswers {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped || result.Code != actions.CodeRejoined {
 			t.Fatalf("%+v", result)
 		}
 		c.Options.Driver = sim.Driver
