@@ -73,6 +73,11 @@ type lookedAgain struct{ node string }
 
 func (e lookedAgain) apply(c *Choices, _ time.Time) { delete(c.StartFailed, e.node) }
 
+// namedFounder says that an accidental founder was named as the side to keep, which decides nothing yet.
+type namedFounder struct{ node string }
+
+func (e namedFounder) apply(c *Choices, _ time.Time) { c.namedFounder = e.node }
+
 // choseSide says whose data is kept. Who is given up is stored for all consoles, and comes with the snapshot.
 type choseSide struct {
 	named        string
@@ -80,7 +85,7 @@ type choseSide struct {
 }
 
 func (e choseSide) apply(c *Choices, at time.Time) {
-	c.Keep = e.named
+	c.Keep, c.namedFounder = e.named, ""
 	clear(c.Tried)
 	for _, id := range e.kept {
 		c.Agreed[steps.Order{Node: id, Action: opHold}], c.ownHolds[id] = at, true

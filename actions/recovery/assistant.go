@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -169,14 +170,19 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 }
 
 // choose keeps a side, and records which nodes were given up.
-func (a *Assistant) choose(asked *steps.Move, name string) error {
+func (a *Assistant) choose(asked *steps.Move, answer string) error {
 	w := newWorld(a.evidence().asShown())
+	name, insists := strings.CutPrefix(answer, keepOnly)
 	keep, losers := w.resolveChoice(name)
 	if keep == "" {
 		return fmt.Errorf("%s is no longer on any side", model.Printable(name, 80))
 	}
 	if !slices.Equal(w.askSide(w.open).Question.Nodes, asked.Question.Nodes) {
 		return errors.New("the sides have changed since the question was shown; read it again")
+	}
+	if n := w.accidentalFounder(); n != nil && n.ID == keep && !insists {
+		a.remember(namedFounder{keep})
+		return nil
 	}
 	if err := a.Runner.GiveUp(losers); err != nil {
 		return err

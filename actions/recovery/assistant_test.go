@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 )
 
 // newAssistant returns an assistant for a fixture. All its host commands fail.
@@ -88,6 +89,34 @@ func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 	}
 	expect(t, "rebuilt", b.Next(), "stopped act start db3")
 	expect(t, "the next console", newAssistant(t, oneStopped(), path).Next(), "stopped act start db3")
+}
+
+func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
+	for _, c := range []struct{ answers, losers []string }{
+		{[]string{"db1"}, []string{"db3:3306"}},
+		{[]string{"db3"}, nil},
+		{[]string{"db3", "db2"}, []string{"db3:3306"}},
+		{[]string{"db3", keepOnly + "db3"}, []string{"db1:3306", "db2:3306"}},
+	} {
+		a := newAssistant(t, strayBootstrap(), "")
+		for _, answer := range c.answers {
+			m := a.Next()
+			if !asksForSide(m) || m.Sides[0].Preferred == "" || m.Sides[1].Preferred != "" {
+				t.Fatalf("%q: want the question with db1 and db2 preferred, got %s, %+v", c.answers, signature(m), m.Sides)
+			}
+			if err := a.Answer(m, answer); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := lookup.GivenUp(a.Runner.Latest()); !slices.Equal(got, c.losers) {
+			t.Errorf("%q gives up %q, want %q", c.answers, got, c.losers)
+		}
+		if m := a.Next(); c.losers != nil && !m.Agreed {
+			t.Errorf("%q: want no further answer before the stop, got %s", c.answers, signature(m))
+		} else if c.losers == nil && a.Answer(m, "db3") == nil {
+			t.Error("the founder's bare name is taken the second time")
+		}
+	}
 }
 
 func TestHostReadingsOfARunAreReused(t *testing.T) {

@@ -52,8 +52,3 @@ func (ms members) keptSideServes() bool {
 func (ms members) losers() []string {
 	return ids(ms.where(func(n *node) bool { return n.fate.GivenUp || n.fate.OwnWrites }))
 }
-
-// accidentalFounder returns the node that is given up because it was bootstrapped while its peers were up, or nil.
-func (ms members) accidentalFounder() *node {
-	return append(ms.where(func(n *node) bool { return n.fate.Accidental }), nil)[0]
-}

@@ -51,6 +51,8 @@ type Choices struct {
 	Words map[string]Declaration
 	// Keep is the ID of a node of the side to keep in a split brain.
 	Keep string
+	// namedFounder is the ID of an accidental founder that was named as the side to keep, and is asked about again.
+	namedFounder string
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
 	// They rejoin by SST only, no matter who is Primary later.
 	Losers []string

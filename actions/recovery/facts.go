@@ -23,12 +23,6 @@ func factsOf(w *world) *decide.Facts {
 	if len(w.primaries) > 1 {
 		f.Kept, f.KeptBy = ruling.Kept()
 	}
-	if founded := w.finding("founded-alone", ""); founded != nil && len(w.primaries) > 1 {
-		for _, m := range f.Members.WithIDs([]string{founded.About}) {
-			restored := m.Log != nil && !m.Log.Restored.IsZero()
-			m.Accidental = m.State == decide.Primary && !restored && !slices.Contains(f.Kept, m.ID)
-		}
-	}
 	for _, side := range w.sidesLastSeen() {
 		f.LastSeen = append(f.LastSeen, f.Members.WithIDs(ids(side)))
 	}

@@ -96,6 +96,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	isKept := func(id string) bool { return slices.Contains(c.Kept, id) }
 	if i := slices.IndexFunc(m.Sides, func(s steps.Side) bool { return slices.ContainsFunc(s.Nodes, isKept) }); i >= 0 {
 		kept := m.Sides[i]
+		kept.Preferred = c.KeptBy
 		m.Sides = slices.Insert(slices.Delete(m.Sides, i, i+1), 0, kept)
 		m.Means += " For now the data of " + kept.Names + " is kept: " + judge.Because(c.KeptBy) + "."
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,23 +21,48 @@ var sideVariables = []string{
 	"wsrep_last_committed",
 }
 
-// bootstrappedAlone handles such a node.
-func bootstrappedAlone(w *world) *steps.Move {
-	n := w.accidentalFounder()
-	if n == nil {
+// accidentalFounder returns the node that was bootstrapped alone beside the side that is preferred, or nil.
+func (w *world) accidentalFounder() *node {
+	f := w.finding("founded-alone", "")
+	if f == nil || len(w.primaries) < 2 {
 		return nil
 	}
-	f := w.finding("founded-alone", n.ID)
-	otherWay := ""
-	if len(w.Balancers) == 0 { // else it is drained by now, and closing the others would leave clients no node
-		otherWay = " To keep its data instead, first set wsrep_reject_queries=ALL_KILL on the other nodes."
+	n := w.find(f.About)
+	if n == nil || n.state != inPrimary {
+		return nil
 	}
-	saysMore := func(e model.Evidence) bool { return !slices.Contains(sideVariables, e.Variable) }
-	return w.stopLoser(n, steps.Move{
-		Found: f.Evidence, Sides: w.sides(), Routine: slices.DeleteFunc(slices.Clone(f.Evidence), saysMore),
-		Means: f.Title + ". " + n.Name + " rejoins by SST only, after its data has been copied." + otherWay,
-	})
+	restored := n.log != nil && !n.log.Restored.IsZero()
+	if kept, _ := judge.Of(w.Snapshot).Kept(); restored || slices.Contains(kept, n.ID) {
+		return nil
+	}
+	return n
 }
+
+// bootstrappedAlone is a split brain whose cause is known.
+func bootstrappedAlone(w *world) *steps.Move {
+	n := w.accidentalFounder()
+	if n == nil || (w.open == nil && !n.fate.GivenUp) {
+		return nil
+	}
+	m := splitBrain(w)
+	if !asksForSide(m) {
+		return m
+	}
+	f := w.finding("founded-alone", n.ID)
+	inSides := func(e model.Evidence) bool { return slices.Contains(sideVariables, e.Variable) }
+	m.Found = append(slices.DeleteFunc(slices.Clone(f.Evidence), inSides), m.Found...)
+	m.Means = prose.Join(f.Title, m.Means)
+	if i := slices.Index(m.Question.Nodes, n.ID); i >= 0 && w.Choices.namedFounder == n.ID {
+		others := names(w.where(func(o *node) bool { return o != n }))
+		m.Title = "Give up " + others + "? You named " + n.Name + ", which started a cluster of its own"
+		m.Question.Text, m.Question.Answers[i] = "type what to keep", keepOnly+n.Name
+	}
+	return m
+}
+
+// keepOnly precedes the name of an accidental founder in the answer that keeps it. The bare name is not enough: it is
+// the name of the culprit, and so the first that comes to mind, and the other side would be stopped at once.
+const keepOnly = "only "
 
 // splitBrain handles several Primary Components.
 func splitBrain(w *world) *steps.Move {

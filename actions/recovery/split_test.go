@@ -71,7 +71,14 @@ func TestASplitBrain(t *testing.T) {
 			t.Choices.Keep, t.Choices.Losers, t.Hosts = "db1:3306", []string{"db3:3306"}, nil
 		}, "split-brain watch: stop-by-hand (db3)", []string{"db3: systemctl stop mariadb", "Puppet"}},
 		{"two clusters that never were one", split(), func(t fixture) { t.Snapshot.Findings = nil; t.addFinding("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
-		{"the newcomer is stopped", strayBootstrap(), func(fixture) {}, "founded-alone act service-stop db3: given-up", []string{"founded-alone was found", "SST only"}},
+		{
+			"a newcomer raises the same question", strayBootstrap(), func(fixture) {},
+			"founded-alone ask side: concurrent-primaries (db1 db2 db3)",
+			[]string{"founded-alone was found", "by SST"},
+		},
+		{"the newcomer is stopped", strayBootstrap(), func(t fixture) {
+			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}
+		}, "founded-alone act service-stop db3: given-up", nil},
 		{"the newcomer may be kept", strayBootstrap(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
 		{
 			"a copy is the default", loserStopped(), func(fixture) {}, "apart act force-sst-copy db3",

@@ -153,6 +153,19 @@ type Side struct {
 	Clients   model.Num  `json:"clients"`               // connections, without galeratop's own and Monitors
 	Monitors  int64      `json:"monitors,omitempty"`    // connections that look like those of another galeratop
 	OwnWrites string     `json:"own_writes"`            // what is lost if another side is kept
+	// Preferred is why this side counts as kept until a person has chosen; "" for the other sides.
+	Preferred model.KeptBy `json:"preferred,omitempty"`
+}
+
+// Label returns the names of the side, with a mark if it is preferred.
+func (s *Side) Label() string {
+	switch s.Preferred {
+	case "":
+		return s.Names
+	case model.KeptByDefault:
+		return s.Names + " (preferred, a guess)"
+	}
+	return s.Names + " (preferred)"
 }
 
 // ClientsText returns the number of clients, and of the connections that were not counted as such.

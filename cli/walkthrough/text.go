@@ -139,7 +139,7 @@ func (p *page) line(text string) { p.text.WriteString(text + "\n") }
 
 // sideText renders one side of a split brain.
 func sideText(s *steps.Side) string {
-	text := s.Names + ": seqno " + s.Seqno.Text()
+	text := s.Label() + ": seqno " + s.Seqno.Text()
 	if s.Writes.Known {
 		text += fmt.Sprintf(", %.1f write-sets a second", s.Writes.V)
 	}

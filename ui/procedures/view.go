@@ -161,7 +161,7 @@ type sideRow struct {
 
 func sideRows(e *console.Env) []sideRow {
 	return []sideRow{
-		{"nodes", e.St.Accent, func(s *steps.Side) string { return s.Names }},
+		{"nodes", e.St.Accent, (*steps.Side).Label},
 		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.OwnWrites }},
 		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Text() }},
 		{"write-sets", e.St.Text, func(s *steps.Side) string { return perSecond(s.Writes) }},

@@ -81,10 +81,8 @@ func recoverOnce(t *testing.T, before *state, a answers) *outcome {
 	return o
 }
 
-// hasChosen reports whether the person has named a side, or confirmed the stop of a node that runs alone.
-func (p *person) hasChosen() bool {
-	return p.offered != nil || slices.Contains(p.acted, "founded-alone")
-}
+// hasChosen reports whether the person has named a side.
+func (p *person) hasChosen() bool { return p.offered != nil }
 
 // fault is a way in which a recovery can be wrong.
 type fault string

@@ -10,15 +10,13 @@ import (
 
 // Fate is what becomes of the data of one member. While a conflict is open, only GivenUp is set.
 type Fate struct {
-	// GivenUp is set if a person has chosen other data, or it was started as a cluster of its own by accident.
+	// GivenUp is set if a person has chosen other data.
 	GivenUp bool
 	// Kept is set if it has the data that is kept, or an earlier point of it. Otherwise Rebuild says why it gets an SST.
 	Kept    bool
 	Rebuild string
 	// OwnWrites is set if it may have writes that the kept data lacks.
 	OwnWrites bool
-	// Accidental is set if it is given up because it was bootstrapped alone.
-	Accidental bool
 }
 
 // Conflict is a difference in data that a person has to judge.
@@ -46,10 +44,7 @@ type Conflict struct {
 func Decide(f *Facts) ([]Fate, *Conflict) {
 	fates := make([]Fate, len(f.Members))
 	for i, m := range f.Members {
-		preferred := slices.ContainsFunc(f.Members, func(o *Member) bool { return o != m && o.ChosenAgainst })
-		fates[i].Accidental = m.Accidental && !preferred
-		m.givenUp = m.ChosenAgainst || fates[i].Accidental
-		fates[i].GivenUp = m.givenUp
+		fates[i].GivenUp = m.ChosenAgainst
 	}
 	if c := f.conflict(); c != nil {
 		c.facts = f
@@ -92,10 +87,10 @@ func (f *Facts) mayBeKept(m *Member) bool {
 		if side < 0 || p.Sides[side].GivenUp {
 			return false
 		}
-		partners := f.Members.WithIDs(p.Sides[side].Nodes).where(func(o *Member) bool { return !o.givenUp })
+		partners := f.Members.WithIDs(p.Sides[side].Nodes).where(func(o *Member) bool { return !o.ChosenAgainst })
 		return len(partners) > 0 && !slices.ContainsFunc(partners, func(o *Member) bool { return !o.Empty })
 	}
-	return !m.givenUp || slices.ContainsFunc(f.Partings, standsForSide)
+	return !m.ChosenAgainst || slices.ContainsFunc(f.Partings, standsForSide)
 }
 
 // within returns what is left of some sides without the nodes that are not among those given.
@@ -155,8 +150,8 @@ func (c *Conflict) Keep(name string) (keep string, losers []string) {
 func (f *Facts) whyRebuilt(m *Member) (why string, ownWrites bool) {
 	switch {
 	case m.Contained:
-		return "it belongs to the old history", m.givenUp
-	case m.givenUp:
+		return "it belongs to the old history", m.ChosenAgainst
+	case m.ChosenAgainst:
 		return "its writes were given up when another node's data was kept, or when it was declared lost", true
 	case len(f.Primaries) != 1, !f.keptSideServes(), m.State == Primary, m.State == Joining:
 		return m.Unfit, false

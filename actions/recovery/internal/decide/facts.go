@@ -56,7 +56,6 @@ type Member struct {
 	Log      *apart.Log // nil if it was not read
 
 	ChosenAgainst bool // a person has kept other data
-	Accidental    bool // it was bootstrapped alone, beside the cluster that the judge keeps
 	Dead          bool // it was declared lost
 	Held          bool // by another recovery
 
@@ -82,8 +81,6 @@ type Member struct {
 	Unfit       string // its data cannot be used, whatever it is compared with
 	Apart       string // its data differs from that of the only Primary Component
 	WroteApart  bool   // that is so at whatever position it is
-
-	givenUp bool
 }
 
 // Members are some or all of a cluster.
@@ -115,5 +112,5 @@ func (ms Members) names() string {
 func (m *Member) choosable() bool { return m.State != Unknown && !m.Unusable }
 
 func (f *Facts) keptSideServes() bool {
-	return slices.ContainsFunc(f.Members.in(Primary), func(m *Member) bool { return !m.givenUp })
+	return slices.ContainsFunc(f.Members.in(Primary), func(m *Member) bool { return !m.ChosenAgainst })
 }

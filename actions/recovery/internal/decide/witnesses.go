@@ -60,7 +60,7 @@ func pastSplit(f *Facts, all Members) *Conflict {
 			continue
 		}
 		return &Conflict{
-			Code: CodePastSplit, Title: "Whose data do you keep? A split brain left two versions of it",
+			Code: CodePastSplit, Title: "Which side do you keep? A split brain left two versions of it",
 			Means: PartedMeans, Advice: compareFirst, Proof: p.Proof, Fork: p.Fork, Since: p.Since,
 			Sides: sides, Kept: p.Kept, KeptBy: p.KeptBy,
 		}
@@ -97,7 +97,7 @@ func leftBehind(f *Facts, all Members) *Conflict {
 			c.Unconfirmed = c.Unconfirmed || n.Unconfirmed
 		}
 	}
-	c.Title = "Whose data do you keep? The cluster continued without writes that " +
+	c.Title = "Which side do you keep? The cluster continued without writes that " +
 		strays.names() + " " + phrase.Agree(len(strays), "has", "have")
 	c.Sides = append([]Members{f.Primaries[0]}, f.lineages(strays)...)
 	return c
@@ -139,7 +139,7 @@ func heldApart(f *Facts, all Members) *Conflict {
 	c := &Conflict{
 		Code: "held", Name: "An earlier recovery has held a node",
 		Advice: "Ask who has run recover, and whose data was kept.",
-		Title:  "Whose data do you keep? " + held.names() + " " + phrase.Agree(len(held), "is", "are") + " held",
+		Title:  "Which side do you keep? " + held.names() + " " + phrase.Agree(len(held), "is", "are") + " held",
 		Means: "galeratop holds a node whose data differs from the others'. Usually that node was given up. " +
 			"Its seqno cannot be compared with theirs.",
 		Sides: f.lineages(held),
@@ -164,7 +164,7 @@ func unknownSide(f *Facts, all Members) *Conflict {
 			Means: "Their seqnos cannot be compared with those of the side that was kept.",
 		}
 		if c.cover(f, all); len(c.Sides) > 1 {
-			c.Title = "Whose data do you keep? Nothing shows which side of the split brain the data of " +
+			c.Title = "Which side do you keep? Nothing shows which side of the split brain the data of " +
 				slices.Concat(c.Sides[1:]...).names() + " came from"
 			return c
 		}
@@ -197,11 +197,11 @@ func onlyLosersLeft(f *Facts, contenders Members) *Conflict {
 		return nil
 	}
 	c := &Conflict{
-		Code: "only-losers", Title: "Whose data do you keep? Only data that was given up is left",
+		Code: "only-losers", Title: "Which side do you keep? Only data that was given up is left",
 		Means: "The only nodes with complete data are ones that were given up before.", Advice: compareFirst,
 	}
 	for _, n := range f.Members.in(Stopped, Primary, NonPrimary) {
-		if n.givenUp && !n.Empty {
+		if n.ChosenAgainst && !n.Empty {
 			c.Sides = append(c.Sides, Members{n})
 		}
 	}

@@ -38,7 +38,7 @@ func restoredBackup(f *Facts, all Members) *Conflict {
 	if len(restored) == 0 || len(c.Sides) < 2 {
 		return nil
 	}
-	c.Title = "Whose data do you keep? A backup was restored on " + restored.names()
+	c.Title = "Which side do you keep? A backup was restored on " + restored.names()
 	if at := restored[0].Backup; at.Seqno >= 0 && len(backups.Keys) == 1 {
 		c.Fork = model.N(at.Seqno + 1)
 	}
@@ -66,7 +66,7 @@ func lostVote(f *Facts, all Members) *Conflict {
 			c.Proof = append(c.Proof, row(n.Name, "its data", "DAMAGED, by its error log"))
 		}
 	}
-	c.Title = "Whose data do you keep? " + out.names() + " may have applied a write on which the others failed"
+	c.Title = "Which side do you keep? " + out.names() + " may have applied a write on which the others failed"
 	c.Sides, c.Lost = []Members{group, out}, "the writes since the vote, and the rows that only that side has"
 	return c
 }
