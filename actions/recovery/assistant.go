@@ -44,6 +44,7 @@ type Assistant struct {
 	garbds     map[string][]host.Arbitrator // likewise
 	garbdsRead time.Time
 	failed     failedStep
+	lastTry    lastTry
 	expired    int // confirmations in a row whose step has not become the next one again
 	own        ownWrites
 	left       left.List
@@ -106,7 +107,13 @@ func (a *Assistant) Next() *steps.Move {
 	m := Next(e)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	return a.failed.apply(m)
+	if m.Kind == steps.Done {
+		a.lastTry = lastTry{}
+	}
+	if a.failed.again {
+		m = a.failed.apply(m)
+	}
+	return a.lastTry.explain(m)
 }
 
 // Answer records the answer to the move's question. Declarations must be typed exactly; the error says what is
@@ -208,10 +215,15 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		a.readArbitrators(ctx, 0)
 	}
 	now := a.awaitTurn(ctx, m)
-	if now.ID() != m.ID() || ctx.Err() != nil {
+	if ctx.Err() != nil {
+		return nil, now
+	}
+	if now.ID() != m.ID() {
+		a.noteNotRun(m, "Something else came first: "+now.Title)
 		return nil, now
 	}
 	if err := a.recordGivenUp(now); err != nil {
+		a.noteNotRun(m, err.Error())
 		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "choices-unwritable", Title: m.Title, Means: err.Error(), Found: m.Found}
 	}
 	plan := now.Plan
@@ -256,7 +268,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		ended.name, ended.copies = m.Plan.Steps[0].Name, service.Copies(m.Plan)
 	}
 	a.remember(ended)
-	a.failed = a.failed.after(o, result)
+	a.failed, a.lastTry = a.failed.after(o, result), lastTry{o, a.now(), result}
 	a.left = a.left.With(result.Left...)
 	switch {
 	case result.Stage != actions.Done:

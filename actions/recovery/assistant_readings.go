@@ -207,7 +207,8 @@ func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line fun
 	if err != nil {
 		return
 	}
-	plan := newWorld(e).plan(steps.Order{Node: n.ID, Action: service.RecoverPosition})
+	order := steps.Order{Node: n.ID, Action: service.RecoverPosition}
+	plan := newWorld(e).plan(order)
 	run := a.Runner.Start(ctx, plan)
 	for p := range run.Progress() {
 		if line != nil && p.Step >= 0 && p.Text != "" {
@@ -219,6 +220,7 @@ func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line fun
 	defer a.mutex.Unlock()
 	a.store(run.Readings())
 	if slices.Contains(overtaken, result.Code) {
+		a.lastTry = lastTry{order, a.now(), result}
 		a.expire(n.ID)
 		return
 	}

@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -119,6 +120,26 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 	}
 }
 
+func TestAStepThatIsProposedAgainSaysWhy(t *testing.T) {
+	const reason = "the reason of the run"
+	for _, result := range []actions.Result{
+		{Stage: actions.Wrong, Text: reason},
+		{Stage: actions.NotYet, Text: reason},
+		{Stage: actions.Stopped, Text: reason},
+		{Stage: actions.Stopped, Code: actions.CodeStale, Text: reason},
+		{Stage: actions.Done, Text: reason},
+	} {
+		a := newAssistant(t, allCrashed(), "")
+		m := a.Next()
+		a.Ended(m, result, nil)
+		a.readings = allCrashed().Readings
+		again, want := a.Next(), result.Stage != actions.Done
+		if again.ID() != m.ID() || strings.Contains(again.Failed, reason) != want {
+			t.Errorf("after %+v: %s has the reason %q, want one: %v", result, signature(again), again.Failed, want)
+		}
+	}
+}
+
 func TestHostReadingsOfARunAreReused(t *testing.T) {
 	w := allCrashed()
 	a := newAssistant(t, w, "")
@@ -150,12 +171,17 @@ func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
 		a := newAssistant(t, w, "")
 		m := a.Next()
 		expect(t, "before", m, "full-crash act bootstrap db2")
+		readings := maps.Clone(w.Readings)
 		// Start rereads the hosts, which now fails.
 		run, instead := a.Start(t.Context(), m)
 		if run != nil || instead == nil {
 			t.Fatalf("it was run: %v", run)
 		}
 		expect(t, "instead", instead, "full-crash ask words db1 is dead", "no route to host")
+		a.readings = readings
+		if again := a.Next(); again.ID() != m.ID() || !strings.Contains(again.Failed, instead.Title) {
+			t.Errorf("want the same step with what had replaced it, got %s: %q", signature(again), again.Failed)
+		}
 	})
 }
 

@@ -5,8 +5,40 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/prose"
 )
+
+// lastTry is what came of the step that was confirmed last.
+type lastTry struct {
+	order  steps.Order
+	at     time.Time
+	result actions.Result
+}
+
+// explain adds the reason to a move that proposes the same step again, whichever way that has come to nothing.
+func (t lastTry) explain(m *steps.Move) *steps.Move {
+	if t.result.Stage != actions.Done && t.isRepeatedBy(m) {
+		m.Failed = prose.Join("The try at "+t.at.Local().Format(time.TimeOnly)+" did not succeed.", t.result.Text)
+	}
+	return m
+}
+
+func (t lastTry) isRepeatedBy(m *steps.Move) bool {
+	if m.Kind == steps.Ask && m.Question.Need == steps.NeedPosition {
+		return t.order.Action == service.RecoverPosition && slices.Contains(m.Question.Nodes, t.order.Node)
+	}
+	return m.Kind == steps.Act && *m.Order == t.order
+}
+
+// noteNotRun remembers why a confirmed step was not started.
+func (a *Assistant) noteNotRun(m *steps.Move, why string) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.lastTry = lastTry{*m.Order, a.now(), actions.Result{Stage: actions.Stopped, Text: why}}
+}
 
 // awaitTurn returns a confirmed move as it is now, or the move that has replaced it. A link that comes and goes must
 // not cost a confirmation, so it waits for the confirmed move to be next again, unless another move stays.

@@ -47,6 +47,7 @@ func maskMove(r *privacy.Redactor, m *steps.Move) *steps.Move {
 	}
 	out := *m
 	out.Name, out.Title, out.Means = r.Action(m.Name), r.Action(m.Title), r.Action(m.Means)
+	out.Failed = r.Action(m.Failed)
 	out.Found, out.Routine, out.Will = slices.Clone(m.Found), slices.Clone(m.Routine), slices.Clone(m.Will)
 	for _, rows := range [][]model.Evidence{out.Found, out.Routine} {
 		for i := range rows {

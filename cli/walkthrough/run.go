@@ -35,6 +35,7 @@ type Walkthrough struct {
 	shown   string     // the last move that was printed
 	shownAt time.Time
 	since   time.Time // when that move was printed whole
+	refusal string    // why the last answer was not taken; it follows the question, which would scroll it away
 	brief   brief
 	status  statusLine
 
@@ -134,6 +135,10 @@ func (w *Walkthrough) walk(ctx context.Context) error {
 		}
 		m := w.Guide.Next()
 		w.showFolded(m)
+		if w.refusal != "" {
+			w.Print(w.refusal)
+			w.refusal = ""
+		}
 		if m.Kind == steps.Done {
 			return w.done(m)
 		}
@@ -253,7 +258,7 @@ func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) 
 		return w.awaitSnapshot(ctx)
 	}
 	if err := w.Guide.Answer(m, text); err != nil {
-		w.Print(model.Printable(err.Error(), 500))
+		w.refusal = model.Printable(err.Error(), 500)
 	}
 	return nil
 }

@@ -59,6 +59,7 @@ func (p *page) move(m *steps.Move) string {
 		p.part("", c.Why)
 	}
 	p.alternative(m)
+	p.part("FAILED", m.Failed)
 	return p.text.String()
 }
 

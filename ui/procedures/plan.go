@@ -49,12 +49,16 @@ func (p *stepProposal) Title(e *console.Env) string {
 	return e.RedactPlan(cmp.Or(p.owner.shown(), &steps.Move{Title: p.first.Title}).Title)
 }
 
-// About says whether the confirmation covers later steps.
-func (p *stepProposal) About(*console.Env) []string {
-	if m := p.owner.shown(); m != nil && len(m.Covers) > 0 {
-		return []string{"The next steps start without a question, unless one needs an SST."}
+// About says why the last try has failed, and whether the confirmation covers later steps.
+func (p *stepProposal) About(e *console.Env) (lines []string) {
+	m := cmp.Or(p.owner.shown(), &steps.Move{})
+	if m.Failed != "" {
+		lines = append(lines, e.RedactPlan(m.Failed))
 	}
-	return nil
+	if len(m.Covers) > 0 {
+		lines = append(lines, "The next steps start without a question, unless one needs an SST.")
+	}
+	return lines
 }
 
 func (p *stepProposal) Lost() []string { return cmp.Or(p.owner.shown(), &steps.Move{}).Lost }

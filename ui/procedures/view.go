@@ -237,6 +237,7 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) b
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)
+		brief(e.St.Crit, e.RedactPlan(m.Failed))
 		in.lossesAreCut = len(losses(m)) > 0 && add(lossLines(e, p.Part(p.Width), m))
 		effects := p.Part(p.Width).Bullets(e.St.Text, m.Will...)
 		if m.Kind == steps.Ask && len(m.Sides) == 0 && p.Height()+effects.Height() <= min(limit+2, formLines) {
