@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/owned"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -49,5 +50,9 @@ func (r *Runner) shareDecision(ctx context.Context) error {
 	}
 	s := r.Latest()
 	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
-	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note { return r.apart.NoteFor(s, n.ID) })
+	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note {
+		note := r.apart.NoteFor(s, n.ID)
+		note.GivenUp.By = owned.Who()
+		return note
+	})
 }

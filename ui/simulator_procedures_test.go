@@ -178,6 +178,23 @@ func TestASimulatedSplitBrainIsHealedBySSTFromTheKeyboard(t *testing.T) {
 	})
 }
 
+func TestTheOwnWritesOfASplitBrainFollowItsWrites(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		quiet, cut := demo.Action{Do: demo.Load, Value: 0}, demo.Action{Do: demo.Partition, Nodes: []string{"db3"}}
+		s, sim := onIncident(t, console.Options{}, quiet, cut)
+		s.shows("db3", "non-Primary")
+		if err := sim.Do(demo.Action{Do: demo.Bootstrap, Node: "db3"}); err != nil {
+			t.Fatal(err)
+		}
+		s.shows("SPLIT BRAIN").Press("R").shows("own writes  no transactions").Lacks("so far")
+		if err := sim.Do(demo.Action{Do: demo.Load, Value: 1}); err != nil {
+			t.Fatal(err)
+		}
+		s.shows("own writes  so far").Lacks("so far 1 transaction")
+	})
+}
+
 func TestASimulatedClusterWithoutQuorumIsBootstrappedFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -154,7 +154,7 @@ esac`)
 		new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql"), linkCommand(data.Dir, "mysql"),
 		readingAs("mysql", "ls", "-1A", "/var/log/mysql"), listCommand("mysql", data.Elsewhere...),
 		listCommand("mysql", copied.creates+elsewhereSuffix), reading("du", "-sk", copied.creates),
-		reading("du", "-sk", copied.creates+elsewhereSuffix),
+		reading("du", "-sk", copied.creates+elsewhereSuffix), reading(AddressSearch...),
 		readingAs("mysql", "tail", "-c", "262144", data.Dir+"/sql_errors.log"), // these two are of package sqlerrors
 		readingAs("mysql", "rm", "-f", "--", data.Dir+"/sql_errors.log", data.Dir+"/sql_errors.log.1"),
 		reading(sudoers.TryMethod...), reading(sudoers.SetMethod...), reading(sudoers.UnsetMethod...), // of package service

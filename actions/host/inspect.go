@@ -72,6 +72,8 @@ type State struct {
 	Unit    Part[Unit]           `json:"unit"`    // what the service manager passes to the server
 	// Bootstraps is why a normal start would bootstrap a new cluster; "" if it would not.
 	Bootstraps Part[string] `json:"founds"`
+	// EmptyAddresses are the places, as FILE:LINE, at which option files have an address that bootstraps, if it counts.
+	EmptyAddresses []string `json:"-"`
 	// StartDelay is for how long the unit goes on refusing to start a server without a seqno; see StartRefused.
 	StartDelay Part[time.Duration] `json:"start_delay_ns,omitzero"`
 	// OneWay is why the node's container could not be read and started again after a stop; "" if it could, or there is none.
@@ -138,7 +140,7 @@ func (r *reader) inspect() (*State, error) {
 		func() { s.Server, s.Arbitrators = r.processes(s.DataDir) },
 		func() { r.files(s) },
 		func() { s.Disk, s.Data = r.disk(s.DataDir), r.data(s.DataDir) },
-		func() { s.Log = r.log(s.Options, s.DataDir) },
+		func() { s.Log, s.EmptyAddresses = r.log(s.Options, s.DataDir), r.emptyAddresses(s.Options) },
 		func() { s.Unit = r.unit(); s.Bootstraps = r.bootstraps(s.Options, s.Unit, s.DataDir) },
 		func() { s.Library = r.library(s.Options); s.Hold, s.HoldGap = r.hold() },
 	} {

@@ -137,6 +137,28 @@ func (o *Options) Bootstraps() string {
 	return ""
 }
 
+// AddressSearch prints the lines of the usual option files that mention wsrep_cluster_address, with their places.
+var AddressSearch = []string{"grep", "-RHns", "wsrep.cluster.address", "/etc/my.cnf", "/etc/my.cnf.d", "/etc/mysql"}
+
+// emptyAddresses finds where the option files make the server bootstrap. The server's own tools do not tell that.
+func (r *reader) emptyAddresses(options Part[Options]) (places []string) {
+	bootstraps := func(address string) bool { return settings.IsBootstrapAddress(strings.Trim(address, "\"' \t\r\n")) }
+	if !bootstraps(options.Value.Values["wsrep_cluster_address"]) || r.facts.DefaultsFile != "" {
+		return nil
+	}
+	text, _ := r.runPartly(AddressSearch...) // without it, the person is given the command
+	for line := range strings.Lines(text) {
+		file, rest, _ := strings.Cut(line, ":")
+		number, option, _ := strings.Cut(rest, ":")
+		option, _, _ = strings.Cut(option, "#")
+		name, value := readOption(strings.TrimSpace(option))
+		if path.Ext(file) == ".cnf" && strings.TrimSpace(name) == "wsrep_cluster_address" && bootstraps(value) {
+			places = append(places, model.Printable(file+":"+number, lineLimit))
+		}
+	}
+	return places
+}
+
 // cleanPath cleans an absolute path. It returns "" for relative paths and control characters.
 func cleanPath(p string) string {
 	if !path.IsAbs(p) || strings.ContainsFunc(p, func(r rune) bool { return r < ' ' || r == 0x7f }) {

@@ -1,6 +1,30 @@
 package host
 
-import "testing"
+import (
+	"context"
+	"io"
+	"slices"
+	"testing"
+)
+
+func TestOnlyLinesThatBootstrapAreLocated(t *testing.T) {
+	const found = `/etc/mysql/a.cnf:3:#wsrep_cluster_address = gcomm://
+/etc/mysql/a.cnf:4:wsrep_cluster_address = gcomm://db1:4567,db2
+/etc/mysql/b.cnf:12:  loose-wsrep-cluster-address = "gcomm://" # first start
+/etc/mysql/b.cnf.bak:12:wsrep_cluster_address=gcomm://
+`
+	grep := func(_ context.Context, _ string, _ []string, stdout, _ io.Writer) (int, error) {
+		_, err := io.WriteString(stdout, found)
+		return 2, err // some of the paths are always missing
+	}
+	r := reader{ctx: t.Context(), transport: Transport{Prefix: []string{"ssh", "{host}"}, Through: grep}, host: "db1"}
+	for address, want := range map[string][]string{"gcomm://": {"/etc/mysql/b.cnf:12"}, "gcomm://db1": nil, "": nil} {
+		options := known(Options{Values: map[string]string{"wsrep_cluster_address": address}})
+		if got := r.emptyAddresses(options); !slices.Equal(got, want) {
+			t.Errorf("with %q in effect: got %q, want %q", address, got, want)
+		}
+	}
+}
 
 func TestAllOptionsOfTheFilesAreReadButNoSecret(t *testing.T) {
 	got := ParseFileOptions("--max-connections=100\n--max-connections=200\n--skip-name-resolve\n--loose-innodb_io_capacity=1\n--wsrep_sst_auth=sst:hunter2\n" +

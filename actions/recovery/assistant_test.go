@@ -121,7 +121,7 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 }
 
 func TestAStepThatIsProposedAgainSaysWhy(t *testing.T) {
-	const reason = "the reason of the run"
+	const reason = "The reason of the run"
 	for _, result := range []actions.Result{
 		{Stage: actions.Wrong, Text: reason},
 		{Stage: actions.NotYet, Text: reason},

@@ -54,7 +54,9 @@ func TestTheBalancersComeFirstAndBlockNothing(t *testing.T) {
 	}{
 		"not before a side is chosen": {split().balanced(model.BackendActive), func(fixture) {}, steps.Ask, ""},
 		"then at once":                {chosen(), func(fixture) {}, steps.Act, traffic.DrainKill},
-		"also a stray bootstrap":      {strayBootstrap().balanced(model.BackendActive), func(fixture) {}, steps.Act, traffic.DrainKill},
+		"also a stray bootstrap": {strayBootstrap().balanced(model.BackendActive), func(f fixture) {
+			f.Choices = chosen().Choices
+		}, steps.Act, traffic.DrainKill},
 		"even the last of its pool": {chosen(), func(f fixture) {
 			f.Snapshot.Balancers[0].Backends = f.Snapshot.Balancers[0].Backends[2:]
 		}, steps.Act, traffic.DrainKill},

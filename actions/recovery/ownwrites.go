@@ -17,13 +17,19 @@ import (
 const (
 	ownWritesWait = 3 * time.Second // then the question is asked without them: clients are on the wrong side meanwhile
 	ownWritesTime = 2 * time.Minute
+	// Sides that still write are counted again after recountPause, and recountFactor times as long as the last count
+	// took: large gcaches must not keep the hosts busy.
+	recountPause  = 3 * time.Second
+	recountFactor = 20
 )
 
 // ownWrites is what the gcaches say of the sides of one conflict.
 type ownWrites struct {
-	read  string             // the ID of the move
-	lines map[string]ownLine // by the ID of each node of a side; replaced, never changed
-	busy  bool
+	read   string             // the ID of the move
+	lines  map[string]ownLine // by the ID of each node of a side; replaced, never changed
+	busy   bool
+	seqnos int64     // the sum of the sides' positions when they were read
+	due    time.Time // no recount starts earlier
 }
 
 type ownLine struct {
@@ -42,7 +48,8 @@ func (l ownLine) with(estimate string) string {
 	return strings.TrimSuffix(estimate+"; "+l.text, "; ")
 }
 
-// readOwnWrites reads one node of each side, once for each question and whenever the person asks to look again.
+// readOwnWrites reads one node of each side, for each question, whenever the person asks to look again, and now and
+// then while the sides write.
 func (a *Assistant) readOwnWrites(ctx context.Context) {
 	e, err := a.Evidence()
 	if err != nil {
@@ -53,13 +60,21 @@ func (a *Assistant) readOwnWrites(ctx context.Context) {
 	if len(all) < 2 {
 		return
 	}
+	var seqnos int64
+	for _, side := range all {
+		seqnos += side.Seqno.V
+	}
 	a.mutex.Lock()
-	if a.own.busy || a.own.read == m.ID() {
+	began, again := a.now(), a.own.read == m.ID()
+	outdated := asksForSide(m) && seqnos != a.own.seqnos && began.After(a.own.due)
+	if a.own.busy || (again && !outdated) {
 		a.mutex.Unlock()
 		return
 	}
-	waiting := func(int) ownLine { return ownLine{text: "its gcache is still being read"} }
-	a.own = ownWrites{read: m.ID(), busy: true, lines: linesOf(all, waiting)}
+	if !again {
+		a.own.lines = linesOf(all, func(int) ownLine { return ownLine{text: "its gcache is still being read"} })
+	}
+	a.own.read, a.own.busy, a.own.seqnos = m.ID(), true, seqnos
 	a.mutex.Unlock()
 	done := make(chan struct{})
 	safe.Go(func() {
@@ -68,6 +83,7 @@ func (a *Assistant) readOwnWrites(ctx context.Context) {
 		a.mutex.Lock()
 		defer a.mutex.Unlock()
 		a.own.lines, a.own.busy = lines, false
+		a.own.due = a.now().Add(recountPause + recountFactor*a.now().Sub(began))
 		a.foreseeUnsaved(newWorld(e), m, lines[m.Node].missing)
 	})
 	select {

@@ -1,12 +1,19 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/settings"
 )
 
 // mayStart returns preflight's verdict on the start that an action on a node ends in.
@@ -41,12 +48,40 @@ func refuseStart(n *node, verdict actions.Check) *steps.Move {
 	m.Node = n.ID
 	if verdict.Code == service.CodeWouldBootstrap {
 		m.Title = "Starting " + n.Name + " would bootstrap a second cluster"
-		m.Will = slices.Insert(m.Will, 0,
-			"Put the addresses of the other nodes into its wsrep_cluster_address, "+
-				"and remove whatever makes it bootstrap.",
-			"To find the option file, run on its host: grep -Rs 'wsrep.cluster.address' /etc/my.cnf* /etc/mysql")
 	}
 	return m
+}
+
+// locateEmptyAddress adds to the refusal of a start which line makes the node bootstrap, and what belongs there.
+func (w *world) locateEmptyAddress(m *steps.Move) {
+	n := w.find(m.Node)
+	if m.Code != service.CodeWouldBootstrap || n == nil || n.reading == nil || n.reading.State == nil {
+		return
+	}
+	line := "wsrep_cluster_address=" + w.memberList()
+	if places := n.reading.State.EmptyAddresses; len(places) > 0 {
+		m.Title += ": correct " + phrase.And(places)
+		m.Will = slices.Insert(m.Will, 0, "This line belongs there: "+line)
+		return
+	}
+	m.Will = slices.Insert(m.Will, 0, "Remove whatever makes it bootstrap. Its option files need this line: "+line,
+		"To find them, run on its host: "+host.Line(host.AddressSearch))
+}
+
+// memberList returns a wsrep_cluster_address for any member: the one that a member runs with, if that lists them all.
+func (ms members) memberList() string {
+	var all []string
+	for _, n := range ms {
+		address := n.Setting("wsrep_cluster_address")
+		isMissing := func(o *node) bool { return !slices.ContainsFunc(n.Peers(), o.IsPeer) }
+		if !settings.IsBootstrapAddress(address) && !slices.ContainsFunc(ms, isMissing) {
+			return model.Printable(address, 1000)
+		}
+		peer := n.GroupAddress()
+		peer.Host = cmp.Or(peer.Host, hostport.Host(n.Address))
+		all = append(all, peer.String())
+	}
+	return hostport.Scheme + strings.Join(all, ",")
 }
 
 // mayBootstrapLater returns preflight's verdict on a bootstrap that follows the stop of all servers.

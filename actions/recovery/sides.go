@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -69,8 +70,13 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	if !c.Fork.Known && c.Lost == "" {
 		c.Fork, c.Since = w.forkOf(c.sides)
 	}
+	isKept := func(n *node) bool { return slices.Contains(c.Kept, n.ID) }
+	preferred := slices.IndexFunc(c.sides, func(side []*node) bool { return slices.ContainsFunc(side, isKept) })
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
+		if i == preferred {
+			s.Preferred = c.KeptBy
+		}
 		named := c.Lost
 		if nodes[0].whyRestored() != "" {
 			named = restoredData(nodes[0])
@@ -82,7 +88,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 				"side runs again.")
 		}
 		lost := cmp.Or(named, phrase.Agree(len(nodes), "its", "their")+" own writes ("+s.OwnWrites+")")
-		m.Lost = append(m.Lost, "If you give up "+s.Names+", you lose "+lost+".")
+		m.Lost = append(m.Lost, "If you give up "+s.Label()+", you lose "+lost+".")
 		m.Question.Nodes = append(m.Question.Nodes, ids(nodes)...)
 		m.Question.Answers = append(m.Question.Answers, eachName(nodes)...)
 	}
@@ -93,14 +99,34 @@ func (w *world) askSide(c *conflict) *steps.Move {
 			" is lost in any case, because that data is gone or cannot be read.")
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
-	isKept := func(id string) bool { return slices.Contains(c.Kept, id) }
-	if i := slices.IndexFunc(m.Sides, func(s steps.Side) bool { return slices.ContainsFunc(s.Nodes, isKept) }); i >= 0 {
+	if i := slices.IndexFunc(m.Sides, func(s steps.Side) bool { return s.Preferred != "" }); i >= 0 {
 		kept := m.Sides[i]
-		kept.Preferred = c.KeptBy
 		m.Sides = slices.Insert(slices.Delete(m.Sides, i, i+1), 0, kept)
 		m.Means += " For now the data of " + kept.Names + " is kept: " + judge.Because(c.KeptBy) + "."
 	}
 	return m
+}
+
+// nameDecider tells somebody who takes over who has given up the node of a step, and when. That goes into the title,
+// which even the smallest screen shows.
+func (w *world) nameDecider(m *steps.Move) {
+	n := w.find(m.Node)
+	if n == nil || !n.fate.GivenUp || w.Choices.Keep != "" {
+		return
+	}
+	var newest notes.Note
+	for _, log := range w.Logs {
+		for _, note := range log.Notes {
+			if note.GivenUp != nil && note.At.After(newest.At) {
+				newest = note
+			}
+		}
+	}
+	if newest.GivenUp == nil || !slices.Contains(slices.Concat(newest.GivenUp.Nodes...), n.Name) {
+		return
+	}
+	who := cmp.Or(model.Printable(newest.GivenUp.By, 80), "somebody")
+	m.Title += " (" + who + " gave up " + n.Name + " at " + newest.At.Local().Format(time.DateTime) + ")"
 }
 
 // own describes the writes that only one side has. The fork is a seqno of one history and means nothing in another:

@@ -79,6 +79,8 @@ func Next(e *Evidence) *steps.Move {
 	m.Then, m.Routine = view.ahead(m), append(m.Routine, w.routineRows()...)
 	m.Found = append(w.foreignStarts(), m.Found...)
 	w.announceNote(m)
+	w.locateEmptyAddress(m)
+	w.nameDecider(m)
 	w.reach.offerSSH(m)
 	if m.Instead != nil {
 		m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns

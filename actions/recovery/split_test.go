@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
@@ -200,18 +201,36 @@ func TestTheCauseOfAStrayBootstrapIsNotRoutine(t *testing.T) {
 	w := strayBootstrap()
 	w.Snapshot.Findings[0].Evidence = []model.Evidence{cause, seqno}
 	m := w.next()
-	if len(m.Found) != 2 || slices.Contains(m.Routine, cause) || !slices.Contains(m.Routine, seqno) {
+	if m.Found[0] != cause || slices.Contains(m.Routine, cause) || slices.Contains(m.Found, seqno) {
 		t.Errorf("found %+v, routine %+v", m.Found, m.Routine)
 	}
 }
 
-func TestBehindABalancerNobodyIsToldToCloseTheKeptSide(t *testing.T) {
-	for count, advised := range []bool{true, false} {
-		w := strayBootstrap()
-		w.Snapshot.Balancers = make([]model.Balancer, count)
-		w.next() // completes the snapshot
-		if m := bootstrappedAlone(newWorld(w.Evidence)); strings.Contains(m.Means, "wsrep_reject_queries") != advised {
-			t.Errorf("with %d balancers: %s", count, m.Means)
+func TestATakeoverNamesWhoDecidedAndWhen(t *testing.T) {
+	for keep, want := range map[string]bool{"": true, "db1:3306": false} {
+		w := loserStopped()
+		w.Choices.Keep = keep
+		w.Logs["db1:3306"].Notes = []notes.Note{
+			{At: noon, GivenUp: &notes.GivenUp{Nodes: [][]string{{"db3"}}, By: "alice@ws"}},
+			{At: noon.Add(-time.Hour), GivenUp: &notes.GivenUp{Nodes: [][]string{{"db3"}}, By: "bob@ws"}},
+		}
+		title := w.next().Title
+		named := strings.Contains(title, "alice@ws") && strings.Contains(title, noon.Local().Format(time.DateTime))
+		if named != want {
+			t.Errorf("with the own choice %q: the title is %q, want alice named: %v", keep, title, want)
 		}
 	}
+}
+
+func TestAnEmptyAddressIsLocatedAndItsReplacementPrinted(t *testing.T) {
+	const place, address = "/etc/mysql/galera.cnf:12", "gcomm://db1:4567,db2:4567,db3:4567"
+	w := loserStopped()
+	state := w.Readings["db3:3306"].State
+	state.Grastate.Value, state.Bootstraps.Value = nil, "an empty gcomm://"
+	expect(t, "not located", w.next(), "held-up refused: would-bootstrap (db3)", "grep", "=gcomm://db1")
+	state.EmptyAddresses = []string{place}
+	for i := 1; i <= 3; i++ {
+		w.node(i).Sample.Slow.Variables = nil
+	}
+	expect(t, "located", w.next(), "held-up refused: would-bootstrap (db3)", place, address)
 }

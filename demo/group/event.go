@@ -74,6 +74,15 @@ func (e *Engine) eventsBetween(rows lineage, from, to int64) []event {
 	return out
 }
 
+// ViewSeqnos returns the seqnos of the node's data that are views, and not write-sets.
+func (n *Node) ViewSeqnos() map[int64]bool {
+	seqnos := map[int64]bool{}
+	for _, ev := range n.Engine.eventsBetween(n.Rows, -1, n.Committed) {
+		seqnos[ev.seqno] = true
+	}
+	return seqnos
+}
+
 // logSST logs a completed SST.
 func (j *Join) logSST() {
 	n := j.node

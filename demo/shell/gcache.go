@@ -14,6 +14,7 @@ var le = binary.LittleEndian
 // gcacheOf makes up the content of a node's last write-sets, which the simulation only counts.
 func gcacheOf(n *group.Node) string {
 	const perSecond, preamble, usualSize = 400, 1280, 300
+	const typeWriteSet, typeView = 0, 3
 	kept := int64(30_000)
 	if n.Engine.Ledger != nil { // such tests write little, and run by the thousand: five minutes will do
 		kept = min(kept, 500+int64(n.Engine.LoadFactor*perSecond*300))
@@ -22,14 +23,21 @@ func gcacheOf(n *group.Node) string {
 	file := make([]byte, preamble, preamble+max(n.Committed-first, 0)*usualSize)
 	copy(file, "Version: 2\nGID: "+n.History+"\n")
 	now := n.Engine.WallMicro(n.Engine.Clock().UnixMicro()) / 1e6
+	views := n.ViewSeqnos()
 	for seqno := first; seqno <= n.Committed; seqno++ {
-		set := make([]byte, 56, usualSize)
-		copy(set, "G\x55\x40\x04\x41") // version 5, with data, a whole transaction
+		set, kind := make([]byte, 56, usualSize), byte(typeWriteSet)
 		le.PutUint64(set[48:], n.Rows.BranchAt(seqno))
-		copy(set[24:], writeset.OriginOf(writerOf(n, seqno).UUID))
-		sum := writeset.Checksum(set)
-		set = append(append(set, sum[:8]...), recordSet(sale(seqno, now-(n.Committed-seqno)/perSecond))...)
-		file = append(number(number(number(file, seqno, 8), 0, 8), int64(24+len(set)), 4), 1, 0, 1, 0)
+		if views[seqno] {
+			kind = typeView
+			copy(set, fmt.Sprintf(":%d,", seqno))
+			set = append(set, make([]byte, 8)...)
+		} else {
+			copy(set, "G\x55\x40\x04\x41") // version 5, with data, a whole transaction
+			copy(set[24:], writeset.OriginOf(writerOf(n, seqno).UUID))
+			sum := writeset.Checksum(set)
+			set = append(append(set, sum[:8]...), recordSet(sale(seqno, now-(n.Committed-seqno)/perSecond))...)
+		}
+		file = append(number(number(number(file, seqno, 8), 0, 8), int64(24+len(set)), 4), 1, 0, 1, kind)
 		file = append(file, set...)
 	}
 	return string(file)

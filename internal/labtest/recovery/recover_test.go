@@ -334,7 +334,8 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	}
 	scene.AllSynced(t, c)
 	scene.Checksums(t, c, "founded.t")
-	if got := three.Transfer(); got != "SST" || !strings.HasPrefix(p.Steps[0], "Stop db3") {
+	askedForSide := strings.Contains(p.Text(), "Type db1 or db2 or db3;")
+	if got := three.Transfer(); got != "SST" || !askedForSide || len(p.Steps) != 1 {
 		t.Errorf("db3 rejoined by %q after %q\n%s", got, p.Steps, p.Text())
 	}
 	t.Logf("confirmed steps: %q", p.Steps)

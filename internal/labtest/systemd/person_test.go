@@ -295,6 +295,9 @@ func (o *obedient) chooseSide(answers []string) string {
 	if slices.Contains(answers, o.kept) {
 		return o.kept
 	}
+	if insisting := "only " + o.kept; slices.Contains(answers, insisting) { // it has started a cluster of its own
+		return insisting
+	}
 	o.kept = answers[0]
 	var latest time.Time
 	for _, r := range o.clients.Served(time.Time{}) {

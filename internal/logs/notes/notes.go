@@ -28,6 +28,7 @@ type GivenUp struct {
 	Nodes   [][]string `json:"nodes"` // all names of each
 	Kept    []string   `json:"kept"`  // wsrep_node_name of the others
 	History string     `json:"history"`
+	By      string     `json:"by,omitempty"` // user@machine
 	// Presumed has the places in Nodes of those that did not answer then.
 	Presumed []int `json:"presumed,omitempty"`
 	// After is the time of the last view in this host's log, by this host's clock.
