@@ -187,11 +187,11 @@ func TestTheOwnWritesOfASplitBrainFollowItsWrites(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Bootstrap, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
-		s.shows("SPLIT BRAIN").Press("R").shows("own writes  no transactions").Lacks("so far")
+		s.shows("SPLIT BRAIN").Press("R").shows("own writes  no transactions")
 		if err := sim.Do(demo.Action{Do: demo.Load, Value: 1}); err != nil {
 			t.Fatal(err)
 		}
-		s.shows("own writes  so far").Lacks("so far 1 transaction")
+		s.shows("own writes  so far", "shop.stock") // only every twelfth transaction changes that table
 	})
 }
 

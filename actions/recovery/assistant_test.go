@@ -124,6 +124,9 @@ func TestAStepThatIsProposedAgainSaysWhy(t *testing.T) {
 	const reason = "The reason of the run"
 	for _, result := range []actions.Result{
 		{Stage: actions.Wrong, Text: reason},
+		{Stage: actions.Wrong, Text: "1 failed", Steps: []actions.Progress{
+			{Stage: actions.Done, Text: "done"}, {Stage: actions.Wrong, Text: strings.Repeat("/a/path ", 99) + reason},
+		}},
 		{Stage: actions.NotYet, Text: reason},
 		{Stage: actions.Stopped, Text: reason},
 		{Stage: actions.Stopped, Code: actions.CodeStale, Text: reason},
@@ -134,7 +137,7 @@ func TestAStepThatIsProposedAgainSaysWhy(t *testing.T) {
 		a.Ended(m, result, nil)
 		a.readings = allCrashed().Readings
 		again, want := a.Next(), result.Stage != actions.Done
-		if again.ID() != m.ID() || strings.Contains(again.Failed, reason) != want {
+		if again.ID() != m.ID() || strings.Contains(again.Failed, reason) != want || len(again.Failed) > 320 {
 			t.Errorf("after %+v: %s has the reason %q, want one: %v", result, signature(again), again.Failed, want)
 		}
 	}

@@ -21,9 +21,24 @@ type lastTry struct {
 // explain adds the reason to a move that proposes the same step again, whichever way that has come to nothing.
 func (t lastTry) explain(m *steps.Move) *steps.Move {
 	if t.result.Stage != actions.Done && t.isRepeatedBy(m) {
-		m.Failed = prose.Join("The try at "+t.at.Local().Format(time.TimeOnly)+" did not succeed.", t.result.Text)
+		m.Failed = prose.Join("The try at "+t.at.Local().Format(time.TimeOnly)+" did not succeed.", t.reason())
 	}
 	return m
+}
+
+// reason returns the text of the task that went wrong, short enough to leave room for what the step loses. Such a text
+// has a command first and its error last, so the middle is cut.
+func (t lastTry) reason() string {
+	const head, tail = 40, 200
+	text := []rune(t.result.Text)
+	wentWrong := func(p actions.Progress) bool { return p.Stage > actions.Done && p.Text != "" }
+	if i := slices.IndexFunc(t.result.Steps, wentWrong); i >= 0 {
+		text = []rune(t.result.Steps[i].Text)
+	}
+	if len(text) <= head+tail {
+		return string(text)
+	}
+	return string(text[:head]) + " ... " + string(text[len(text)-tail:])
 }
 
 func (t lastTry) isRepeatedBy(m *steps.Move) bool {

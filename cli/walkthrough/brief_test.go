@@ -14,14 +14,15 @@ func TestALongQuestionFitsTheScreenAndKeepsWhatIsRunAndLost(t *testing.T) {
 	long := strings.Repeat("Many words. ", 20)
 	m := &steps.Move{
 		Kind: steps.Act, Name: "situation", Title: "the step", Means: long, Lost: []string{"the loss"},
-		Found: slices.Repeat([]model.Evidence{{Node: "db1", Value: long}}, 5),
+		Failed: "the last failure",
+		Found:  slices.Repeat([]model.Evidence{{Node: "db1", Value: long}}, 5),
 		Plan: &actions.Plan{
 			Steps:   []actions.Step{{Name: "db1", Text: "the command"}},
 			Effects: []string{long, long, long}, Unknowns: []string{long},
 		},
 	}
 	text := new(brief).render(m)
-	for _, kept := range []string{m.Title, m.Lost[0], m.Plan.Steps[0].Text} {
+	for _, kept := range []string{m.Title, m.Lost[0], m.Failed, m.Plan.Steps[0].Text} {
 		if !strings.Contains(text, kept) || rowsOf(text) > screenRows {
 			t.Errorf("%d rows, which must have %q:\n%s", rowsOf(text), kept, text)
 		}
