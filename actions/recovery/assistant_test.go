@@ -103,7 +103,7 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 		for _, answer := range c.answers {
 			m := a.Next()
 			if !asksForSide(m) || m.Sides[0].Preferred == "" || m.Sides[1].Preferred != "" {
-				t.Fatalf("%q: want the question with db1 and db2 preferred, got %s, %+v", c.answers, signature(m), m.Sides)
+				t.Fatalf("%q: want a preferred side, got %s, %+v", c.answers, signature(m), m.Sides)
 			}
 			if err := a.Answer(m, answer); err != nil {
 				t.Fatal(err)

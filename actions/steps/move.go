@@ -32,7 +32,7 @@ type Move struct {
 	Means     string           // what that means
 	Will      []string         // what will happen
 	Lost      []string         // what is lost or at risk, in sentences that need no label; or only risk.None
-	// Failed says why the last try of this very step came to nothing. It is shown with the question, whatever is left out.
+	// Failed says why the last try of this very step came to nothing. Even the smallest screen shows it.
 	Failed string
 	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means
 	// every node outside it.
