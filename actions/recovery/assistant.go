@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -43,6 +44,7 @@ type Assistant struct {
 	garbds     map[string][]host.Arbitrator // likewise
 	garbdsRead time.Time
 	failed     failedStep
+	lastTry    lastTry
 	expired    int // confirmations in a row whose step has not become the next one again
 	own        ownWrites
 	left       left.List
@@ -105,7 +107,13 @@ func (a *Assistant) Next() *steps.Move {
 	m := Next(e)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	return a.failed.apply(m)
+	if m.Kind == steps.Done {
+		a.lastTry = lastTry{}
+	}
+	if a.failed.again {
+		m = a.failed.apply(m)
+	}
+	return a.lastTry.explain(m)
 }
 
 // Answer records the answer to the move's question. Declarations must be typed exactly; the error says what is
@@ -169,14 +177,19 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 }
 
 // choose keeps a side, and records which nodes were given up.
-func (a *Assistant) choose(asked *steps.Move, name string) error {
+func (a *Assistant) choose(asked *steps.Move, answer string) error {
 	w := newWorld(a.evidence().asShown())
+	name, insists := strings.CutPrefix(answer, keepOnly)
 	keep, losers := w.resolveChoice(name)
 	if keep == "" {
 		return fmt.Errorf("%s is no longer on any side", model.Printable(name, 80))
 	}
 	if !slices.Equal(w.askSide(w.open).Question.Nodes, asked.Question.Nodes) {
 		return errors.New("the sides have changed since the question was shown; read it again")
+	}
+	if n := w.accidentalFounder(); n != nil && n.ID == keep && !insists {
+		a.remember(namedFounder{keep})
+		return nil
 	}
 	if err := a.Runner.GiveUp(losers); err != nil {
 		return err
@@ -202,10 +215,15 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		a.readArbitrators(ctx, 0)
 	}
 	now := a.awaitTurn(ctx, m)
-	if now.ID() != m.ID() || ctx.Err() != nil {
+	if ctx.Err() != nil {
+		return nil, now
+	}
+	if now.ID() != m.ID() {
+		a.noteNotRun(m, "Something else came first: "+now.Title)
 		return nil, now
 	}
 	if err := a.recordGivenUp(now); err != nil {
+		a.noteNotRun(m, err.Error())
 		return nil, &steps.Move{Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "choices-unwritable", Title: m.Title, Means: err.Error(), Found: m.Found}
 	}
 	plan := now.Plan
@@ -250,7 +268,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		ended.name, ended.copies = m.Plan.Steps[0].Name, service.Copies(m.Plan)
 	}
 	a.remember(ended)
-	a.failed = a.failed.after(o, result)
+	a.failed, a.lastTry = a.failed.after(o, result), lastTry{o, a.now(), result}
 	a.left = a.left.With(result.Left...)
 	switch {
 	case result.Stage != actions.Done:

@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 )
 
 // newAssistant returns an assistant for a fixture. All its host commands fail.
@@ -90,6 +92,57 @@ func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 	expect(t, "the next console", newAssistant(t, oneStopped(), path).Next(), "stopped act start db3")
 }
 
+func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
+	for _, c := range []struct{ answers, losers []string }{
+		{[]string{"db1"}, []string{"db3:3306"}},
+		{[]string{"db3"}, nil},
+		{[]string{"db3", "db2"}, []string{"db3:3306"}},
+		{[]string{"db3", keepOnly + "db3"}, []string{"db1:3306", "db2:3306"}},
+	} {
+		a := newAssistant(t, strayBootstrap(), "")
+		for _, answer := range c.answers {
+			m := a.Next()
+			if !asksForSide(m) || m.Sides[0].Preferred == "" || m.Sides[1].Preferred != "" {
+				t.Fatalf("%q: want a preferred side, got %s, %+v", c.answers, signature(m), m.Sides)
+			}
+			if err := a.Answer(m, answer); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := lookup.GivenUp(a.Runner.Latest()); !slices.Equal(got, c.losers) {
+			t.Errorf("%q gives up %q, want %q", c.answers, got, c.losers)
+		}
+		if m := a.Next(); c.losers != nil && !m.Agreed {
+			t.Errorf("%q: want no further answer before the stop, got %s", c.answers, signature(m))
+		} else if c.losers == nil && a.Answer(m, "db3") == nil {
+			t.Error("the founder's bare name is taken the second time")
+		}
+	}
+}
+
+func TestAStepThatIsProposedAgainSaysWhy(t *testing.T) {
+	const reason = "The reason of the run"
+	for _, result := range []actions.Result{
+		{Stage: actions.Wrong, Text: reason},
+		{Stage: actions.Wrong, Text: "1 failed", Steps: []actions.Progress{
+			{Stage: actions.Done, Text: "done"}, {Stage: actions.Wrong, Text: strings.Repeat("/a/path ", 99) + reason},
+		}},
+		{Stage: actions.NotYet, Text: reason},
+		{Stage: actions.Stopped, Text: reason},
+		{Stage: actions.Stopped, Code: actions.CodeStale, Text: reason},
+		{Stage: actions.Done, Text: reason},
+	} {
+		a := newAssistant(t, allCrashed(), "")
+		m := a.Next()
+		a.Ended(m, result, nil)
+		a.readings = allCrashed().Readings
+		again, want := a.Next(), result.Stage != actions.Done
+		if again.ID() != m.ID() || strings.Contains(again.Failed, reason) != want || len(again.Failed) > 320 {
+			t.Errorf("after %+v: %s has the reason %q, want one: %v", result, signature(again), again.Failed, want)
+		}
+	}
+}
+
 func TestHostReadingsOfARunAreReused(t *testing.T) {
 	w := allCrashed()
 	a := newAssistant(t, w, "")
@@ -121,12 +174,17 @@ func TestNothingIsRunWhenTheWorldHasChanged(t *testing.T) {
 		a := newAssistant(t, w, "")
 		m := a.Next()
 		expect(t, "before", m, "full-crash act bootstrap db2")
+		readings := maps.Clone(w.Readings)
 		// Start rereads the hosts, which now fails.
 		run, instead := a.Start(t.Context(), m)
 		if run != nil || instead == nil {
 			t.Fatalf("it was run: %v", run)
 		}
 		expect(t, "instead", instead, "full-crash ask words db1 is dead", "no route to host")
+		a.readings = readings
+		if again := a.Next(); again.ID() != m.ID() || !strings.Contains(again.Failed, instead.Title) {
+			t.Errorf("want the same step with what had replaced it, got %s: %q", signature(again), again.Failed)
+		}
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
@@ -71,7 +72,14 @@ func TestASplitBrain(t *testing.T) {
 			t.Choices.Keep, t.Choices.Losers, t.Hosts = "db1:3306", []string{"db3:3306"}, nil
 		}, "split-brain watch: stop-by-hand (db3)", []string{"db3: systemctl stop mariadb", "Puppet"}},
 		{"two clusters that never were one", split(), func(t fixture) { t.Snapshot.Findings = nil; t.addFinding("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
-		{"the newcomer is stopped", strayBootstrap(), func(fixture) {}, "founded-alone act service-stop db3: given-up", []string{"founded-alone was found", "SST only"}},
+		{
+			"a newcomer raises the same question", strayBootstrap(), func(fixture) {},
+			"founded-alone ask side: concurrent-primaries (db1 db2 db3)",
+			[]string{"founded-alone was found", "by SST"},
+		},
+		{"the newcomer is stopped", strayBootstrap(), func(t fixture) {
+			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}
+		}, "founded-alone act service-stop db3: given-up", nil},
 		{"the newcomer may be kept", strayBootstrap(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
 		{
 			"a copy is the default", loserStopped(), func(fixture) {}, "apart act force-sst-copy db3",
@@ -193,18 +201,36 @@ func TestTheCauseOfAStrayBootstrapIsNotRoutine(t *testing.T) {
 	w := strayBootstrap()
 	w.Snapshot.Findings[0].Evidence = []model.Evidence{cause, seqno}
 	m := w.next()
-	if len(m.Found) != 2 || slices.Contains(m.Routine, cause) || !slices.Contains(m.Routine, seqno) {
+	if m.Found[0] != cause || slices.Contains(m.Routine, cause) || slices.Contains(m.Found, seqno) {
 		t.Errorf("found %+v, routine %+v", m.Found, m.Routine)
 	}
 }
 
-func TestBehindABalancerNobodyIsToldToCloseTheKeptSide(t *testing.T) {
-	for count, advised := range []bool{true, false} {
-		w := strayBootstrap()
-		w.Snapshot.Balancers = make([]model.Balancer, count)
-		w.next() // completes the snapshot
-		if m := bootstrappedAlone(newWorld(w.Evidence)); strings.Contains(m.Means, "wsrep_reject_queries") != advised {
-			t.Errorf("with %d balancers: %s", count, m.Means)
+func TestATakeoverNamesWhoDecidedAndWhen(t *testing.T) {
+	for keep, want := range map[string]bool{"": true, "db1:3306": false} {
+		w := loserStopped()
+		w.Choices.Keep = keep
+		w.Logs["db1:3306"].Notes = []notes.Note{
+			{At: noon, GivenUp: &notes.GivenUp{Nodes: [][]string{{"db3"}}, By: "alice@ws"}},
+			{At: noon.Add(-time.Hour), GivenUp: &notes.GivenUp{Nodes: [][]string{{"db3"}}, By: "bob@ws"}},
+		}
+		title := w.next().Title
+		named := strings.Contains(title, "alice@ws") && strings.Contains(title, noon.Local().Format(time.DateTime))
+		if named != want {
+			t.Errorf("with the own choice %q: the title is %q, want alice named: %v", keep, title, want)
 		}
 	}
+}
+
+func TestAnEmptyAddressIsLocatedAndItsReplacementPrinted(t *testing.T) {
+	const place, address = "/etc/mysql/galera.cnf:12", "gcomm://db1:4567,db2:4567,db3:4567"
+	w := loserStopped()
+	state := w.Readings["db3:3306"].State
+	state.Grastate.Value, state.Bootstraps.Value = nil, "an empty gcomm://"
+	expect(t, "not located", w.next(), "held-up refused: would-bootstrap (db3)", "grep", "=gcomm://db1")
+	state.EmptyAddresses = []string{place}
+	for i := 1; i <= 3; i++ {
+		w.node(i).Sample.Slow.Variables = nil
+	}
+	expect(t, "located", w.next(), "held-up refused: would-bootstrap (db3)", place, address)
 }

@@ -32,6 +32,8 @@ type Move struct {
 	Means     string           // what that means
 	Will      []string         // what will happen
 	Lost      []string         // what is lost or at risk, in sentences that need no label; or only risk.None
+	// Failed says why the last try of this very step came to nothing. Even the smallest screen shows it.
+	Failed string
 	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means
 	// every node outside it.
 	GivesUp []string
@@ -153,6 +155,19 @@ type Side struct {
 	Clients   model.Num  `json:"clients"`               // connections, without galeratop's own and Monitors
 	Monitors  int64      `json:"monitors,omitempty"`    // connections that look like those of another galeratop
 	OwnWrites string     `json:"own_writes"`            // what is lost if another side is kept
+	// Preferred is why this side counts as kept until a person has chosen; "" for the other sides.
+	Preferred model.KeptBy `json:"preferred,omitempty"`
+}
+
+// Label returns the names of the side, with a mark if it is preferred.
+func (s *Side) Label() string {
+	switch s.Preferred {
+	case "":
+		return s.Names
+	case model.KeptByDefault:
+		return s.Names + " (preferred, a guess)"
+	}
+	return s.Names + " (preferred)"
 }
 
 // ClientsText returns the number of clients, and of the connections that were not counted as such.

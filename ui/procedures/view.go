@@ -161,7 +161,7 @@ type sideRow struct {
 
 func sideRows(e *console.Env) []sideRow {
 	return []sideRow{
-		{"nodes", e.St.Accent, func(s *steps.Side) string { return s.Names }},
+		{"nodes", e.St.Accent, (*steps.Side).Label},
 		{"own writes", e.St.Warn, func(s *steps.Side) string { return s.OwnWrites }},
 		{"seqno", e.St.Text, func(s *steps.Side) string { return s.Seqno.Text() }},
 		{"write-sets", e.St.Text, func(s *steps.Side) string { return perSecond(s.Writes) }},
@@ -237,6 +237,7 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) b
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)
+		brief(e.St.Crit, e.RedactPlan(m.Failed))
 		in.lossesAreCut = len(losses(m)) > 0 && add(lossLines(e, p.Part(p.Width), m))
 		effects := p.Part(p.Width).Bullets(e.St.Text, m.Will...)
 		if m.Kind == steps.Ask && len(m.Sides) == 0 && p.Height()+effects.Height() <= min(limit+2, formLines) {
