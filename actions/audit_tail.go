@@ -55,8 +55,9 @@ func (t *Tail) Runs() []PastRun {
 
 // decisions holds the titles of events that belong to no run.
 var decisions = map[string]string{
-	"given-up":   "Give up the writes that only some nodes have",
-	"rows-equal": "Declare the rows equal after a split brain",
+	"given-up":         "Give up the writes that only some nodes have",
+	"rows-equal":       "Declare the rows equal after a split brain",
+	"writes-dismissed": "Do without the lost writes",
 }
 
 // add treats an armed watch rule as a run that lasts until it is disarmed, and a decision as one that ends immediately.

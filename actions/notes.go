@@ -42,6 +42,23 @@ func (h *Hosts) LeaveNotes(ctx context.Context, nodes []*model.Node, note func(*
 	return fmt.Errorf("no note for colleagues could be left on the hosts, so tell them yourself: %w", failures[0])
 }
 
+// Notes returns those on the hosts of the nodes, as far as they can be read.
+func (h *Hosts) Notes(ctx context.Context, nodes []*model.Node) []notes.Note {
+	if !h.Transport.TakesNotes() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
+	defer cancel()
+	found := make([][]notes.Note, len(nodes))
+	var all safe.Group
+	for i, n := range nodes {
+		name, facts := h.Of(n)
+		all.Go(func() { found[i] = host.ReadNotes(ctx, h.Transport, name, facts) })
+	}
+	all.Wait()
+	return slices.Concat(found...)
+}
+
 // shareDecision notes on the hosts of the nodes that are kept who is given up, if a person here has changed that.
 func (r *Runner) shareDecision(ctx context.Context) error {
 	if !r.unshared.Swap(false) {

@@ -35,6 +35,7 @@ type Store struct {
 type record struct {
 	Partings []parting `json:"partings"`
 	Flaws    []flaw    `json:"flaws,omitempty"`
+	Losses   []loss    `json:"losses,omitempty"`
 }
 
 // parting is the stored form of a model.Parting. It lists every node that was ever involved.
@@ -184,6 +185,7 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 	logs = withDonorSegments(logs)
 	b.note(func(r *record) bool { return r.applyLogs(s, logs) })
 	b.note(func(r *record) bool { return r.adoptNotes(s, logs) })
+	b.note(func(r *record) bool { return r.adoptLosses(s, l.Notes) })
 	b.note(func(r *record) bool { return r.applyDamage(s, id, l) })
 }
 
@@ -219,7 +221,7 @@ func (b *Store) MarkRebuilt(s *model.Snapshot, id, donor string, now time.Time) 
 }
 
 func (r *record) clone() record {
-	out := record{slices.Clone(r.Partings), slices.Clone(r.Flaws)}
+	out := record{slices.Clone(r.Partings), slices.Clone(r.Flaws), slices.Clone(r.Losses)}
 	for i := range out.Partings {
 		out.Partings[i].Members = slices.Clone(out.Partings[i].Members)
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,7 +33,10 @@ salvage again with --rules.
 
 It reads all files that recover has saved of one split: that of FILE, or else the last. Name further files if a
 colleague has saved them. Name the cluster if the definitions of the tables were not saved: the account then needs
-PROCESS, and SELECT and TRIGGER on those tables.`
+PROCESS, and SELECT and TRIGGER on those tables.
+
+Lost writes are a warning until all are restored, or dismissed. With the cluster, salvage says which colleague has
+saved them, and after a complete restore it notes that on the hosts.`
 
 type salvageOptions struct {
 	output      string
@@ -40,6 +44,7 @@ type salvageOptions struct {
 	lost, kept  []string
 	fork        int64
 	despiteGaps bool
+	dismiss     bool
 }
 
 func (a *app) salvage() *cobra.Command {
@@ -61,20 +66,22 @@ func (a *app) salvage() *cobra.Command {
 	c.MarkFlagsRequiredTogether("lost", "kept")
 	c.Flags().Int64Var(&o.fork, "from-seqno", 0, "the first seqno at which those copies differ, if they do not show it")
 	c.Flags().BoolVar(&o.despiteGaps, "despite-gaps", false, "also write SQL that may depend on unread transactions")
+	c.Flags().BoolVar(&o.dismiss, "dismiss", false, "do without the writes that are not restored, and end their warning")
+	for _, other := range []string{"output", "rules", "lost"} {
+		c.MarkFlagsMutuallyExclusive("dismiss", other)
+	}
 	privacyFlag(c.Flags(), &f)
 	connectFlags(c.Flags(), &f)
 	return c
 }
 
 func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions) error {
-	saved, err := a.lostWrites(ctx, &f, o)
-	if err != nil {
-		return usage("%w", err)
+	if o.dismiss {
+		return a.dismissLosses(ctx, f)
 	}
-	if namesServers(&f) {
-		if err := a.defineTables(ctx, &f, saved); err != nil {
-			return err
-		}
+	saved, err := a.readSaved(ctx, f, o)
+	if saved == nil {
+		return err
 	}
 	// The work takes no context, so an interrupt leaves it behind.
 	done := make(chan error, 1)
@@ -85,6 +92,39 @@ func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions)
 	case <-ctx.Done():
 		return fmt.Errorf("%w; delete the files that it has written, since they may be incomplete", context.Cause(ctx))
 	}
+}
+
+// readSaved returns nil without an error if nothing is left to do.
+func (a *app) readSaved(ctx context.Context, f config.Flags, o *salvageOptions) (saved *salvage.Saved, err error) {
+	var named []string
+	for o.lost == nil && len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
+		named, f.Args = append(named, f.Args[0]), f.Args[1:]
+	}
+	store := a.state().partings
+	_ = store.Err() // it reads the record; without that, the files of this machine are still found
+	var t *config.Target
+	var s *model.Snapshot
+	if namesServers(&f) {
+		if t, err = a.target(ctx, f); err != nil {
+			return nil, err
+		}
+		if s, err = a.trackLosses(ctx, t); err != nil {
+			return nil, err
+		}
+	}
+	wantsFiles := named != nil || o.lost != nil || cmp.Or(o.output, o.rules) != ""
+	if !wantsFiles && s != nil && a.reportEnded(store.Losses(s)) {
+		return nil, nil
+	}
+	if saved, err = a.lostWrites(ctx, named, store.Losses(s), o); err != nil {
+		return nil, usage("%w", err)
+	}
+	if s != nil {
+		if err := defineFrom(ctx, t, s, saved); err != nil {
+			return nil, err
+		}
+	}
+	return saved, nil
 }
 
 func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
@@ -122,22 +162,30 @@ func readRules(study *salvage.Study, path string) (salvage.Rules, error) {
 	return study.ParseRules(text)
 }
 
-// lostWrites takes the files, if there are any, from the arguments.
-func (a *app) lostWrites(ctx context.Context, f *config.Flags, o *salvageOptions) (*salvage.Saved, error) {
+// lostWrites starts from the first file that is named, or else from the newest open loss, or else from the newest file.
+func (a *app) lostWrites(
+	ctx context.Context, named []string, losses []model.LostWrites, o *salvageOptions,
+) (*salvage.Saved, error) {
 	if o.lost != nil {
 		return compareCopies(ctx, o)
 	}
 	dir := salvage.Dir(a.state().path)
-	var named []string
-	for len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
-		named, f.Args = append(named, f.Args[0]), f.Args[1:]
+	own := salvage.Files(dir)
+	slices.Reverse(own)
+	open, elsewhere := findSaved(losses, slices.Concat(named, own))
+	if len(elsewhere) > 0 && len(named)+len(open) == 0 {
+		return nil, errors.New(strings.Join(elsewhere, "; ") + ". Get a copy, and name it, or use --lost and --kept")
 	}
-	paths := slices.Clone(named)
-	for _, path := range slices.Backward(salvage.Files(dir)) {
+	for _, line := range elsewhere {
+		a.warn("not included: " + line)
+	}
+	var paths []string
+	for _, path := range slices.Concat(named, open, own) {
 		paths = lists.AppendNew(paths, path)
 	}
 	if len(paths) == 0 {
-		return nil, errors.New("recover has saved no lost writes in " + dir + ": name the file, or use --lost and --kept")
+		return nil, errors.New("recover has saved no file in " + dir + ": name the file, or the cluster with host " +
+			"access to find a colleague's, or use --lost and --kept")
 	}
 	saved, unrelated, err := salvage.Gather(paths[0], paths[1:])
 	switch {
@@ -173,6 +221,10 @@ func (a *app) defineTables(ctx context.Context, f *config.Flags, saved *salvage.
 		return err
 	}
 	stop()
+	return defineFrom(ctx, t, s, saved)
+}
+
+func defineFrom(ctx context.Context, t *config.Target, s *model.Snapshot, saved *salvage.Saved) error {
 	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool {
 		return n.Synced() && (saved.Kept.History == "" || n.Status().ClusterStateUUID == saved.Kept.History)
 	})

@@ -60,6 +60,7 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 	}
 	site := &checks.Site{
 		Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path, Balancers: o.Balancers,
+		Apart: o.Apart,
 	}
 	switch {
 	case reads == readsAll:

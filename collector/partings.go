@@ -20,6 +20,7 @@ func (a *assembler) fillPartings(s *model.Snapshot) {
 	store.FillExits(s)
 	store.FillFlaws(s)
 	store.FillFounded(s)
+	s.LostWrites = store.OpenLosses(s)
 	a.logs.fillOutages(s)
 	err := store.Trouble()
 	if err != nil && !a.partingsFailed {

@@ -37,6 +37,8 @@ type Snapshot struct {
 	Balancers []Balancer `json:"balancers,omitempty"`
 	// Partings are the divergences whose data still differs.
 	Partings []Parting `json:"partings,omitempty"`
+	// LostWrites are those that nobody has restored or dismissed. Only their findings are recorded.
+	LostWrites []LostWrites `json:"-"`
 	// Split is the sides that are Primary at once, from the first sample that shows them: long before a finding has
 	// confirmed it, and possibly in error. It is not recorded.
 	Split *Parting `json:"-"`

@@ -22,6 +22,20 @@ func (r *reader) notes(dir string, names []string) []notes.Note {
 	return notes.Parse(text)
 }
 
+// ReadNotes returns the newest notes in a host's data directory, or none if they cannot be read.
+func ReadNotes(ctx context.Context, w Transport, name string, facts Facts) []notes.Note {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	dir := cleanPath(facts.DataDir)
+	if dir == "" {
+		dir = r.dataDir(r.options()).Value.Path
+	}
+	if dir == "" {
+		return nil
+	}
+	names, _ := r.listDir(dir)
+	return r.notes(dir, names)
+}
+
 // TakesNotes reports whether notes can be left through the transport.
 func (w Transport) TakesNotes() bool { return w.Known() && w.lockable() == nil }
 

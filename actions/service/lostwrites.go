@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/owned"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/writeset"
@@ -124,14 +125,56 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	case kind == loss.Writes:
 		after.Unsaved = saved.Lost.Missing()
 	}
+	lost := w.describeLost(saved)
 	// Where nothing says that it has writes of its own, all its gcache would pass for lost.
 	if len(saved.Lost.Transactions) > 0 && (kind == loss.Writes || !saved.Lost.ForkUnknown()) {
-		if err := w.store(ctx, saved, donor); err != nil {
+		saved.Losses = []string{lost.ID}
+		if lost.File, err = w.store(ctx, saved, donor); err != nil {
 			return fmt.Errorf("the writes that only %s has could not be saved: %w", w.node.Name, err)
 		}
 	}
+	if err := w.recordLoss(ctx, saved, lost, kind); err != nil {
+		w.note(prose.Sentence(err.Error()))
+	}
 	w.subject.addReadings(&after)
 	return nil
+}
+
+// describeLost derives the ID from where the node has stopped, so that a second save is no second loss.
+func (w *hostWork) describeLost(saved *salvage.Saved) model.LostWrites {
+	at, now := w.reading().Position(), w.run.Runner.Options.Clock()
+	if !at.Exact() {
+		at.Seqno = cmp.Or(saved.Lost.Span().Last, now.Unix())
+	}
+	return model.LostWrites{
+		ID:   fmt.Sprintf("%.8x", writeset.Checksum(fmt.Appendln(nil, w.node.Name, at.UUID, at.Seqno))),
+		Node: w.node.Name, First: firstWrite(saved.Lost), Transactions: len(saved.Lost.Transactions),
+		Incomplete: saved.Lost.Missing() != "", By: owned.Who(), At: now,
+	}
+}
+
+func firstWrite(side *sides.Side) string {
+	if len(side.Transactions) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d-%x", side.Transactions[0].Seqno, side.Transactions[0].ID)
+}
+
+// recordLoss opens the problem, unless nothing is lost. It ends those that this comparison refutes: the person has
+// chosen the other side after all, or a gcache that could not be read before has no writes of its own.
+func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost model.LostWrites, kind loss.Kind) error {
+	runner, failures := w.run.Runner, []error(nil)
+	for _, old := range w.Snapshot.LostWrites {
+		kept := old.First != "" && !old.Incomplete && old.First == firstWrite(saved.Kept)
+		none := old.ID == lost.ID && lost.Transactions == 0 && !lost.Incomplete && old.Incomplete
+		if kept || none {
+			failures = append(failures, runner.EndLoss(ctx, old, model.LossKept))
+		}
+	}
+	if lost.File != "" || (lost.Incomplete && kind == loss.Writes) {
+		failures = append(failures, runner.RecordLoss(ctx, lost))
+	}
+	return errors.Join(failures...)
 }
 
 // awaitsFork reports whether a save at the stop is to be repeated before the SST. By then, another node of the side may
@@ -182,7 +225,7 @@ func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage
 	return &salvage.Saved{Cluster: w.run.Plan.Cluster, Lost: both[0], Kept: both[1]}, nil
 }
 
-func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.Node) error {
+func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.Node) (path string, err error) {
 	options := &w.run.Runner.Options
 	saved.Stayed = w.stayedBehind(ctx, kept)
 	if kept.Up() {
@@ -191,13 +234,14 @@ func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.
 			session.Close()
 		}
 	}
-	return statefile.WriteAnywhere(w.lostWritesDir(), func(dir string) error {
-		path, err := saved.Save(dir, options.Clock())
+	err = statefile.WriteAnywhere(w.lostWritesDir(), func(dir string) (err error) {
+		path, err = saved.Save(dir, options.Clock())
 		if err == nil {
 			w.leave(toSalvage(saved, path))
 		}
 		return err
 	})
+	return path, err
 }
 
 // toSalvage names each write, since the file of another node of that side may have them all.

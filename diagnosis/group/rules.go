@@ -6,4 +6,5 @@ import "github.com/galeratop/galeratop/diagnosis/rule"
 var Rules = rule.Table(
 	splitRules, apartRules, foundedRules, noHistoryRules, joinRules, unsteadyRules, primaryRules, survivorRules,
 	plainRules, memberRules, diskRules, flawRules, podRules, peerLinkRules, quorumRules, linkRules, evictionRules,
+	lostWritesRules,
 )

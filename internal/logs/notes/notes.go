@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 const (
@@ -19,6 +21,8 @@ type Note struct {
 	Version int       `json:"v"`
 	At      time.Time `json:"time"`
 	GivenUp *GivenUp  `json:"given_up,omitempty"`
+	// Lost opens the problem of lost writes, or ends it.
+	Lost *model.LostWrites `json:"lost_writes,omitempty"`
 	// Journal has a procedure and its newest run, as in the journal of the state directory.
 	Journal json.RawMessage `json:"journal,omitempty"`
 }

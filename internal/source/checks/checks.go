@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host/resources"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/source"
@@ -19,6 +20,7 @@ type Site struct {
 	Driver    func(address string) (*mysql.Config, error)
 	History   func(cluster string) *actions.History
 	StateDir  string
+	Apart     *apart.Store
 	Balancers []balancer.Client
 
 	sessions logins[*ask.Session]
@@ -39,6 +41,7 @@ func (c *Site) Sources() []source.Source {
 		c.timeZone(),
 		c.ownLimits(),
 		c.keptCopies(),
+		c.lostWrites(),
 
 		c.reachedLimits(),
 		c.failedStart(),

@@ -58,5 +58,6 @@ func (s *Saved) add(other *Saved) {
 			s.Tables = append(s.Tables, table)
 		}
 	}
+	s.Losses = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.Losses, other.Losses))))
 	s.ClusterName, s.MySQL = cmp.Or(s.ClusterName, other.ClusterName), s.MySQL || other.MySQL
 }

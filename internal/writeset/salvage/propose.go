@@ -65,7 +65,7 @@ func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 	p.askAboutGuesses()
 	slices.SortStableFunc(p.Rules, func(a, b *rule) int {
 		return cmp.Or(cmp.Compare(a.table.Schema, b.table.Schema),
-			slices.Index(actions, a.action)-slices.Index(actions, b.action))
+			slices.Index(ruleActions, a.action)-slices.Index(ruleActions, b.action))
 	})
 	return p
 }

@@ -32,7 +32,7 @@ const (
 	separate action = "separate" // no guess ties these rows to others, or takes these columns for owners or counters
 )
 
-var actions = []action{renumber, refer, merge, add, skip, ignore, separate}
+var ruleActions = []action{renumber, refer, merge, add, skip, ignore, separate}
 
 // namesPlaces reports whether the entries of a rule are places in any table that have ids of its own.
 func (a action) namesPlaces() bool { return a == renumber || a == refer }
@@ -89,7 +89,7 @@ func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
 }
 
 func (s *Study) parseRule(a action, name writeset.Name, texts []string) (*rule, error) {
-	if !slices.Contains(actions, a) {
+	if !slices.Contains(ruleActions, a) {
 		return nil, errors.New("there is no such rule: use renumber, refer, merge, add, skip, ignore or separate")
 	}
 	r, tables := &rule{action: a}, []string{name.Table}

@@ -37,6 +37,8 @@ type Saved struct {
 	MySQL       bool   `json:"mysql,omitempty"`
 	// Stayed are the nodes that were still on the lost side when its node left, and so may have later writes.
 	Stayed []string `json:"stayed,omitempty"`
+	// Losses are the IDs under which these writes are an open problem: see model.LostWrites.
+	Losses []string `json:"losses,omitempty"`
 	// Fits are what the kept data says about guessed references, by guessed.name.
 	Fits map[string]Fit `json:"fits,omitempty"`
 }
@@ -124,6 +126,20 @@ func Open(path string) (*Saved, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return saved, nil
+}
+
+// LossesIn returns the Losses of a file without reading its transactions, or none if it is no such file.
+func LossesIn(path string) []string {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	var head Saved
+	if plain, err := gzip.NewReader(file); err == nil {
+		_ = json.NewDecoder(plain).Decode(&head) // Open says what is wrong with it
+	}
+	return head.Losses
 }
 
 var errUnpacked = errors.New("it has been unpacked: name the original, or compress it with gzip again")

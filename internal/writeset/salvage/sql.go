@@ -28,7 +28,8 @@ const preamble = `-- Lost writes of %s, for %s: %s.
 --     mariadb --binary-mode < restore.sql
 -- A piece of work changes nothing unless all its rows are as expected. It then prints why it was not restored.
 -- galeratop does not know your business rules: two orders may each fit, and still sell the same last item.
--- The table %s makes a second run harmless. Drop it when you have deleted this file.
+-- The table %s makes a second run harmless, and shows galeratop that the writes are back.
+-- Drop it when you have deleted this file, and galeratop salvage CLUSTER says that no lost writes are open.
 -- To rehearse on a copy of the data, add --init-command='SET @any_cluster = 1'.
 
 SET NAMES utf8mb4;
@@ -133,7 +134,7 @@ func (p *Plan) WriteSQL(out *bufio.Writer) {
 	}
 	all := fmt.Sprint("@restored + @restored_before = ", count)
 	_, _ = fmt.Fprintf(out, ending, count, p.held(),
-		check(all, "Not all was restored: see above. lost-rows.sql has the rows, by their piece."))
+		check(all, "Not all was restored: see above. lost-rows.sql has the rows, by their piece.")+s.markRestored())
 }
 
 func pieces(count int) string { return phrase.Number(count, "piece of work", "pieces of work") }

@@ -1,0 +1,69 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/model"
+)
+
+// RecordLoss stores lost writes, or their end, here and for colleagues. A node that is given up gets no note, since its
+// SST would delete it.
+func (r *Runner) RecordLoss(ctx context.Context, lost model.LostWrites) error {
+	s := r.Latest()
+	if s == nil {
+		return errNoSnapshot
+	}
+	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
+	return errors.Join(r.apart.AddLoss(s, lost), r.Options.Hosts.noteLoss(ctx, kept, lost))
+}
+
+// EndLoss is RecordLoss for an end that this user has found or chosen now.
+func (r *Runner) EndLoss(ctx context.Context, lost model.LostWrites, outcome model.LossOutcome) error {
+	lost.End = &model.LossEnd{Outcome: outcome, By: owned.Who(), At: r.Options.Clock()}
+	return r.RecordLoss(ctx, lost)
+}
+
+// DismissLosses records that the user does without these writes. It takes effect only if the audit log can be written.
+func (r *Runner) DismissLosses(ctx context.Context, open []model.LostWrites) (err error) {
+	if r.Options.Session.ReadOnly {
+		return errors.New(ReadOnly)
+	}
+	line := &AuditLine{
+		Version: AuditVersion, At: r.Options.Clock(), Event: "writes-dismissed", Run: randomID(),
+		Cluster: r.Options.Session.Cluster, Action: "salvage",
+	}
+	if err := r.Options.Audit.write(line); err != nil {
+		return fmt.Errorf("the audit log cannot be written: %w", err)
+	}
+	for _, lost := range open {
+		err = cmp.Or(r.EndLoss(ctx, lost, model.LossDismissed), err)
+	}
+	return err
+}
+
+// NoteEnds tells colleagues of each end that the hosts do not have yet.
+func (h *Hosts) NoteEnds(ctx context.Context, nodes []*model.Node, losses []model.LostWrites) (err error) {
+	losses = slices.DeleteFunc(slices.Clone(losses), func(l model.LostWrites) bool { return l.End == nil })
+	if len(losses) == 0 {
+		return nil
+	}
+	noted := h.Notes(ctx, nodes)
+	for _, lost := range losses {
+		hasEnd := func(n notes.Note) bool { return n.Lost != nil && n.Lost.ID == lost.ID && n.Lost.End != nil }
+		if !slices.ContainsFunc(noted, hasEnd) {
+			err = cmp.Or(h.noteLoss(ctx, nodes, lost), err)
+		}
+	}
+	return err
+}
+
+func (h *Hosts) noteLoss(ctx context.Context, nodes []*model.Node, lost model.LostWrites) error {
+	return h.LeaveNotes(ctx, nodes, func(*model.Node) notes.Note { return notes.Note{At: lost.At, Lost: &lost} })
+}

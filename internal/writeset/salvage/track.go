@@ -1,0 +1,81 @@
+package salvage
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/model"
+)
+
+// restoredMark and the ID of a model.LostWrites are a row of the ledger once nothing of it is left to restore.
+const restoredMark = "all-"
+
+// markRestored returns the statement that ends the warning, or nothing if this file leaves some writes out. What the
+// rules skip, a person has chosen to do without.
+func (s *script) markRestored() (statements string) {
+	if s.held() > 0 || s.Lost.Missing() != "" {
+		return ""
+	}
+	for _, id := range s.Losses {
+		statements += fmt.Sprintf(";\n  INSERT IGNORE INTO %s VALUES (%s)", s.ledger, quote.Literal(restoredMark+id))
+	}
+	return statements
+}
+
+// Tracker finds out what has become of a cluster's lost writes. It changes only its Store.
+type Tracker struct {
+	Store  *apart.Store
+	Hosts  *actions.Hosts
+	Driver func(address string) (*mysql.Config, error)
+}
+
+// Refresh reads the notes of colleagues, and then looks for the mark of a complete restore.
+func (t Tracker) Refresh(ctx context.Context, s *model.Snapshot) error {
+	members := s.Members().Nodes
+	t.Store.AdoptLosses(s, t.Hosts.Notes(ctx, members))
+	open := t.Store.OpenLosses(s)
+	n := lists.Find(members, func(n *model.Node) bool { return n.Synced() && !s.GivenUp(n.ID) })
+	if len(open) == 0 || n == nil {
+		return nil
+	}
+	session, err := ask.Dial(ctx, t.Driver, n.Address, model.Num{})
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	marks, err := readMarks(ctx, session)
+	for _, lost := range open {
+		if slices.Contains(marks, restoredMark+lost.ID) {
+			lost.End = &model.LossEnd{Outcome: model.LossRestored, By: owned.Who(), At: time.Now()}
+			_ = t.Store.AddLoss(s, lost) // it is stored later, and the ledger can be read again
+		}
+	}
+	return err
+}
+
+// readMarks reads the ledgers that the account may see.
+func readMarks(ctx context.Context, session *ask.Session) (marks []string, err error) {
+	const most = 1000
+	var schemas []string
+	find := "SELECT TABLE_SCHEMA FROM information_schema.TABLES WHERE TABLE_NAME = " + quote.Literal(ledgerTable)
+	if err := session.Rows(ctx, find, most, func(r ask.Row) { schemas = append(schemas, r.Raw(0)) }); err != nil {
+		return nil, err
+	}
+	for _, schema := range schemas {
+		read := "SELECT id FROM " + quote.Name(schema, ledgerTable) + " WHERE id LIKE '" + restoredMark + "%'"
+		if err := session.Rows(ctx, read, most, func(r ask.Row) { marks = append(marks, r.Raw(0)) }); err != nil {
+			return marks, err
+		}
+	}
+	return marks, nil
+}
