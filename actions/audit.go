@@ -46,7 +46,7 @@ func AuditPath() (string, error) {
 type AuditLine struct {
 	Version int           `json:"v"`
 	At      time.Time     `json:"time"`
-	Event   string        `json:"event"` // "intent", "step", "verified", "end"; of a watch rule "armed", "disarmed"; "given-up", "rows-equal", "writes-dismissed"
+	Event   string        `json:"event"` // "intent", "step", "verified", "end"; "armed", "disarmed"; one of decisions
 	Run     string        `json:"run"`   // the same in all lines of a run
 	Console *auditConsole `json:"console"`
 	Cluster string        `json:"cluster"`

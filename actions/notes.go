@@ -53,7 +53,7 @@ func (h *Hosts) Notes(ctx context.Context, nodes []*model.Node) []notes.Note {
 	var all safe.Group
 	for i, n := range nodes {
 		name, facts := h.Of(n)
-		all.Go(func() { found[i] = host.ReadNotes(ctx, h.Transport, name, facts) })
+		all.Go(func() { found[i] = host.ReadNotes(ctx, h.Transport.Bundled(), name, facts) })
 	}
 	all.Wait()
 	return slices.Concat(found...)

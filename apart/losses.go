@@ -60,7 +60,8 @@ func (b *Store) Losses(s *model.Snapshot) (all []model.LostWrites) {
 	defer b.mutex.Unlock()
 	for _, l := range b.known.Losses {
 		cluster := parting{Members: l.Members}
-		if s == nil || slices.ContainsFunc(l.Members, func(m member) bool { return cluster.find(&m, s.Members().Nodes) != nil }) {
+		isHere := func(m member) bool { return cluster.find(&m, s.Nodes) != nil }
+		if s == nil || slices.ContainsFunc(l.Members, isHere) {
 			all = append(all, l.LostWrites)
 		}
 	}

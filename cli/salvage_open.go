@@ -37,7 +37,7 @@ func (a *app) trackLosses(ctx context.Context, t *config.Target) (*model.Snapsho
 	return s, nil
 }
 
-// findSaved returns the files of open losses that can be read here, the newest first, and a line for each of the others.
+// findSaved returns the files of open losses that can be read here, the newest first, and a line for each other.
 func findSaved(losses []model.LostWrites, own []string) (paths, elsewhere []string) {
 	for _, lost := range slices.Backward(losses) {
 		if lost.End != nil {
@@ -69,7 +69,8 @@ func describeLoss(l *model.LostWrites) string {
 		text = l.By + " could save no writes of " + l.Node + "; only a copy of its data has them"
 	}
 	if l.End != nil {
-		text = fmt.Sprintf("%s: %s, as %s noted at %s", what, l.End.Outcome, l.End.By, l.End.At.Local().Format(time.DateTime))
+		at := l.End.At.Local().Format(time.DateTime)
+		text = fmt.Sprintf("%s: %s, as %s noted at %s", what, l.End.Outcome, l.End.By, at)
 	}
 	return model.Printable(text, 1000)
 }
@@ -117,7 +118,12 @@ func (a *app) dismissLosses(ctx context.Context, f config.Flags) error {
 			return err
 		}
 		if line == name {
-			return w.Runner.DismissLosses(ctx, open)
+			break
 		}
 	}
+	if err := w.Runner.DismissLosses(ctx, open); err != nil {
+		return err
+	}
+	w.Print("The lost writes are dismissed.")
+	return nil
 }

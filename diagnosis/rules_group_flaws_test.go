@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/diagnosis/group"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -40,5 +42,37 @@ func TestTheStateOfANodesDataEndsTheOK(t *testing.T) {
 		if f := findingOf(s, rule); f == nil || f.About != nodes[2].ID || ids(s) != "warning "+rule {
 			t.Errorf("%s: %s", rule, ids(s))
 		}
+	}
+}
+
+func TestLostWritesEndTheOKAndCountOnceForASide(t *testing.T) {
+	diagnose := func(lost ...model.LostWrites) *model.Snapshot {
+		var nodes []*model.Node
+		for _, name := range []string{"db1", "db2", "db3"} {
+			nodes = append(nodes, modeltest.Synced(name, "db1", "db2", "db3"))
+		}
+		s := &model.Snapshot{At: modeltest.Noon, Nodes: nodes, LostWrites: lost}
+		modeltest.MarkListed(s)
+		galera.Complete(s)
+		newDiagnosis(group.Rules).Next(s)
+		return s
+	}
+	at := modeltest.Noon
+	saved := model.LostWrites{
+		ID: "a", Node: "db3", First: "13-fc", Transactions: 125, By: "alice@ws", At: at,
+		File: "/home/alice/.local/state/galeratop/lost-writes/20270105T151544Z-70115800.gtw",
+	}
+	sameSide := saved
+	sameSide.ID, sameSide.Node, sameSide.Transactions = "b", "db2", 120
+	for words, lost := range map[string][]model.LostWrites{
+		"125 db3 salvage":     {saved},
+		"125 db2 db3 salvage": {sameSide, saved},
+		"db3 salvage":         {{ID: "c", Node: "db3", Incomplete: true, By: "alice@ws", At: at}},
+	} {
+		s := diagnose(lost...)
+		if ids(s) != "warning lost-writes" {
+			t.Errorf("%s: got %s, want one warning", words, ids(s))
+		}
+		checkTitle(t, words, findingOf(s, "lost-writes"), words)
 	}
 }

@@ -72,3 +72,33 @@ func TestThePagesOfALosingNodeAreReadBeforeItsStopEvenIfItDoesNotAnswer(t *testi
 	})
 	actiontest.Must(t, stop(t.Context(), &hostWork{hostCase: newHostCase(m.Snapshot, subject, nil)}))
 }
+
+func TestWritesThatCannotBeSavedAreOpenUntilTheyAreDismissed(t *testing.T) {
+	t.Parallel()
+	isCache := func(word string) bool { return strings.Contains(word, "galera.cache") }
+	synctest.Test(t, func(t *testing.T) {
+		c, sim := withHosts(t, func(usual host.Through) host.Through {
+			return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+				if slices.Contains(argv, "cat") && slices.ContainsFunc(argv, isCache) {
+					_, err := io.WriteString(stderr, "sudo: a password is required")
+					return 1, err
+				}
+				return usual(ctx, name, argv, stdout, stderr)
+			}
+		})
+		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Stop, Node: "db2"}))
+		time.Sleep(10 * time.Second)
+		actiontest.Must(t, c.GiveUp([]string{c.NodeID("db2")}))
+		_, _ = c.RunPlan(allowed(c, "db2", ForceSSTWithCopy))
+		time.Sleep(5 * time.Second)
+		open := c.Latest().LostWrites
+		if len(open) != 1 || open[0].Node != "db2" || !open[0].Incomplete {
+			t.Fatalf("got %+v, want an incomplete loss of db2", open)
+		}
+		actiontest.Must(t, c.DismissLosses(t.Context(), open))
+		time.Sleep(5 * time.Second)
+		if got := c.Latest().LostWrites; len(got) > 0 {
+			t.Errorf("got %+v after the dismissal, want none", got)
+		}
+	})
+}

@@ -34,7 +34,7 @@ func findLostWrites(v *rule.View) (out []model.Finding) {
 func lostWrites(side []model.LostWrites) model.Finding {
 	f := model.Finding{
 		About: side[0].ID,
-		Why:   "Clients were told that they were committed, and the cluster does not have them.",
+		Why:   "Clients were told that they were committed, and not all of them are known to be restored.",
 	}
 	most := slices.MaxFunc(side, func(a, b model.LostWrites) int { return a.Transactions - b.Transactions })
 	var names []string

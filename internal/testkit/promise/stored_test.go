@@ -167,7 +167,7 @@ func TestAnOldStateDirectoryOpensWhole(t *testing.T) {
 }
 
 func TestOldNotesOnAHostOpenWhole(t *testing.T) {
-	text := contents(t, storedDir+"/notes-v1.jsonl")
+	text := slices.Concat(contents(t, storedDir+"/notes-v1.jsonl"), contents(t, storedDir+"/notes-lost-writes-v1.jsonl"))
 	lines, read := slices.Collect(bytes.Lines(text)), notes.Parse(string(text))
 	if len(read) != len(lines) || len(read) < 2 {
 		t.Fatalf("%d notes from %d lines", len(read), len(lines))

@@ -119,6 +119,9 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 	if has(Gap) {
 		lines = append(lines, "--despite-gaps writes SQL for more of them, but orders and the like may then be incomplete.")
 	}
+	if r.Plan.Losses != nil && !r.Plan.isComplete() {
+		lines = append(lines, "These files do not bring all back, so the warning stays until you run salvage --dismiss.")
+	}
 	return append(lines, "Nothing was changed. Review the files: galeratop does not know your business rules.")
 }
 

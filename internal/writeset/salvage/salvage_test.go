@@ -1,6 +1,7 @@
 package salvage
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
@@ -229,6 +230,32 @@ func TestACopyThatIsCutOffEndsInAGap(t *testing.T) {
 		lost, _ := sides.Copies(path)
 		if side := sides.Compare(t.Context(), 0, lost, kept)[0]; side.Gaps == nil {
 			t.Errorf("%d of %d bytes pass for all", size, end)
+		}
+	}
+}
+
+func TestOnlyARestoreThatLeavesNothingOutEndsTheWarning(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*Saved)
+		marks  bool
+	}{
+		"all fits":       {func(s *Saved) { s.Lost.Transactions = s.Lost.Transactions[2:4] }, true},
+		"some held back": {func(*Saved) {}, false},
+		"some are unread": {func(s *Saved) {
+			s.Lost.Transactions, s.Lost.Gaps = s.Lost.Transactions[2:4], writeset.Ranges{{First: 30, Last: 31}}
+		}, false},
+	} {
+		s, _ := stored(t)
+		s.Losses = []string{"4fcb"}
+		c.change(s)
+		var text bytes.Buffer
+		out := bufio.NewWriter(&text)
+		planOf(s, true).WriteSQL(out)
+		if err := out.Flush(); err != nil {
+			t.Fatal(err)
+		}
+		if got := bytes.Contains(text.Bytes(), []byte(restoredMark+"4fcb")); got != c.marks {
+			t.Errorf("%s: the ledger is marked: got %t, want %t", name, got, c.marks)
 		}
 	}
 }

@@ -20,10 +20,15 @@ import (
 // restoredMark and the ID of a model.LostWrites are a row of the ledger once nothing of it is left to restore.
 const restoredMark = "all-"
 
-// markRestored returns the statement that ends the warning, or nothing if this file leaves some writes out. What the
-// rules skip, a person has chosen to do without.
+// isComplete reports whether restore.sql leaves nothing out. What the rules skip, a person has chosen to do without.
+func (p *Plan) isComplete() bool {
+	restored, _ := p.Restored()
+	return restored > 0 && p.held() == 0 && p.Lost.Missing() == "" && !p.MySQL
+}
+
+// markRestored returns the statements that end the warning, to follow the check that all pieces are restored.
 func (s *script) markRestored() (statements string) {
-	if s.held() > 0 || s.Lost.Missing() != "" {
+	if !s.isComplete() {
 		return ""
 	}
 	for _, id := range s.Losses {
