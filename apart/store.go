@@ -77,8 +77,8 @@ func (b *Store) Scratch() *Store {
 	return scratch
 }
 
-// Fill sets the partings that involve a snapshot's nodes. Call it before the diagnosis. It first looks for changes by
-// other consoles, but waits only a moment for the file.
+// Fill sets the partings and lost writes of a snapshot's nodes. Call it before the diagnosis. It first looks for
+// changes by other consoles, but waits only a moment for the file.
 func (b *Store) Fill(s *model.Snapshot) {
 	if b.file.Path != "" {
 		b.errand.Try(statefile.Patience, b.exchange)
@@ -88,6 +88,7 @@ func (b *Store) Fill(s *model.Snapshot) {
 
 // FillKnown is Fill from memory alone; Refresh keeps that up to date.
 func (b *Store) FillKnown(s *model.Snapshot) {
+	s.LostWrites = b.OpenLosses(s)
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	known := b.known

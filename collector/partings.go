@@ -20,7 +20,6 @@ func (a *assembler) fillPartings(s *model.Snapshot) {
 	store.FillExits(s)
 	store.FillFlaws(s)
 	store.FillFounded(s)
-	s.LostWrites = store.OpenLosses(s)
 	a.logs.fillOutages(s)
 	err := store.Trouble()
 	if err != nil && !a.partingsFailed {
