@@ -13,6 +13,7 @@ import (
 var lostWritesRules = []rule.Rule{{
 	ID: "lost-writes", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
 	Source: "what galeratop has read on a node whose data was given up", Find: findLostWrites,
+	Reads: []string{"lost-writes"},
 }}
 
 // findLostWrites has one finding for each side, since the nodes of a side have the same writes.
