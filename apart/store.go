@@ -35,6 +35,7 @@ type Store struct {
 type record struct {
 	Partings []parting `json:"partings"`
 	Flaws    []flaw    `json:"flaws,omitempty"`
+	Losses   []loss    `json:"losses,omitempty"`
 }
 
 // parting is the stored form of a model.Parting. It lists every node that was ever involved.
@@ -76,8 +77,8 @@ func (b *Store) Scratch() *Store {
 	return scratch
 }
 
-// Fill sets the partings that involve a snapshot's nodes. Call it before the diagnosis. It first looks for changes by
-// other consoles, but waits only a moment for the file.
+// Fill sets the partings and lost writes of a snapshot's nodes. Call it before the diagnosis. It first looks for
+// changes by other consoles, but waits only a moment for the file.
 func (b *Store) Fill(s *model.Snapshot) {
 	if b.file.Path != "" {
 		b.errand.Try(statefile.Patience, b.exchange)
@@ -87,6 +88,7 @@ func (b *Store) Fill(s *model.Snapshot) {
 
 // FillKnown is Fill from memory alone; Refresh keeps that up to date.
 func (b *Store) FillKnown(s *model.Snapshot) {
+	s.LostWrites = b.OpenLosses(s)
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	known := b.known
@@ -184,6 +186,7 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 	logs = withDonorSegments(logs)
 	b.note(func(r *record) bool { return r.applyLogs(s, logs) })
 	b.note(func(r *record) bool { return r.adoptNotes(s, logs) })
+	b.note(func(r *record) bool { return r.adoptLosses(s, l.Notes) })
 	b.note(func(r *record) bool { return r.applyDamage(s, id, l) })
 }
 
@@ -219,7 +222,7 @@ func (b *Store) MarkRebuilt(s *model.Snapshot, id, donor string, now time.Time) 
 }
 
 func (r *record) clone() record {
-	out := record{slices.Clone(r.Partings), slices.Clone(r.Flaws)}
+	out := record{slices.Clone(r.Partings), slices.Clone(r.Flaws), slices.Clone(r.Losses)}
 	for i := range out.Partings {
 		out.Partings[i].Members = slices.Clone(out.Partings[i].Members)
 	}
