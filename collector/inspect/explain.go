@@ -342,10 +342,10 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 // denial returns the error for a privilege that a statement lacks. Sent as it is, the statement would count as a
 // client's write that has failed.
 func (x *Explainer) denial(ctx context.Context, sql string) error {
-	if err := x.s.Exec(ctx, "SET @galeratop = "+quote.Literal(sql)); err != nil {
-		return err
+	err := x.s.Exec(ctx, "SET @galeratop = "+quote.Literal(sql))
+	if err == nil {
+		err = x.s.Try(ctx, "PREPARE galeratop FROM @galeratop")
 	}
-	err := x.s.Try(ctx, "PREPARE galeratop FROM @galeratop")
 	if ask.Broken(err) || missingGrant(err, x.db) != "" {
 		return err
 	}

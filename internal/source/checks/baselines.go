@@ -54,7 +54,9 @@ func (s *baselineStore) load(_ context.Context, _ source.Job, into *map[string][
 	if !s.disk.Try(statefile.Patience, func() { all, err = s.file.Read() }) {
 		return source.ErrStateHangs
 	}
-	*into = all
+	if *into = all; err == nil && len(all) == 0 {
+		return source.ErrNotApplicable
+	}
 	return err
 }
 
