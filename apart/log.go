@@ -56,6 +56,9 @@ type Log struct {
 	// servedIn is the last view that has ended, and servedUntil the latest time at which it can have.
 	servedIn    *View
 	servedUntil time.Time
+	// These outlast an SST, which says nothing about the nodes that stayed.
+	outvotedAt   time.Time
+	failedWrites []failedWrite
 
 	uuids      map[string]bool // the gcomm UUIDs that the node has had
 	copiedBy   request         // of the last SST
@@ -137,6 +140,11 @@ func (l *Log) apply(e *entry, name string) {
 		l.ZeroUUIDView = e.view
 	case kindReversed, kindConflict, kindOutvoted:
 		l.ExitLine, l.Reason = e.text, reasonOf[e.kind]
+		if e.kind == kindOutvoted {
+			l.outvotedAt = e.at
+		}
+	case kindFailedWrite:
+		l.failedWrites = append(l.failedWrites, failedWrite{e.at, e.tables})
 	}
 }
 

@@ -50,15 +50,16 @@ func (v *View) founds() bool { return v.Own && v.first() == 1 && len(v.Members) 
 type kind uint8
 
 const (
-	kindStart    kind = iota // the server started
-	kindView                 // it entered or replayed a Primary view
-	kindZeroUUID             // it is Primary without a state UUID
-	kindLeft                 // it left the Primary Component at pos
-	kindIST                  // an IST delivers what follows pos
-	kindSST                  // an SST replaced its data with the donor's at pos
-	kindReversed             // it aborted because the group is behind it: Reversing history
-	kindConflict             // it left because two Primary Components met
-	kindOutvoted             // the group voted it out
+	kindStart       kind = iota // the server started
+	kindView                    // it entered or replayed a Primary view
+	kindZeroUUID                // it is Primary without a state UUID
+	kindLeft                    // it left the Primary Component at pos
+	kindIST                     // an IST delivers what follows pos
+	kindSST                     // an SST replaced its data with the donor's at pos
+	kindReversed                // it aborted because the group is behind it: Reversing history
+	kindConflict                // it left because two Primary Components met
+	kindOutvoted                // the group voted it out
+	kindFailedWrite             // it could not apply a write-set
 
 	kindLoaded       // the server was given pos as the position of its data
 	kindStopped      // it has shut down in order
@@ -69,12 +70,13 @@ const (
 
 // entry is a logged event that concerns the node's data.
 type entry struct {
-	at    time.Time
-	kind  kind
-	pos   Position
-	view  *View
-	asked requests // so far; for SST and IST
-	text  string   // the log line; for exits and damage
+	at     time.Time
+	kind   kind
+	pos    Position
+	view   *View
+	asked  requests // so far; for SST and IST
+	text   string   // the log line; for exits and damage
+	tables []string // of a write-set that failed
 }
 
 // Position is a state UUID and a seqno; a negative seqno is unknown.
@@ -126,6 +128,9 @@ var exits = map[errorlog.Kind]kind{errorlog.Reversed: kindReversed, errorlog.Con
 func (p *parser) event(e *errorlog.Event) {
 	at := Position(e.Position)
 	p.stateOfData(e)
+	if tables := e.FailedTables(); tables != nil {
+		p.add(entry{kind: kindFailedWrite, tables: tables})
+	}
 	switch e.Kind {
 	case errorlog.Started:
 		p.started(e.Server)

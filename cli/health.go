@@ -52,7 +52,7 @@ func healthChecks(
 				if err != nil && r.Rows == 0 && !r.Differs() {
 					return nil, err
 				}
-				_ = recordComparison(store, s, r) // the console says so if the store cannot be written
+				_ = r.Record(store, s) // the console says so if the store cannot be written
 				found := summary.Findings(r)
 				if clearsSplitBrain(s, r) {
 					found = append(found, model.Finding{

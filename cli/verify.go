@@ -11,10 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/galeratop/galeratop/verify/summary"
 )
@@ -148,49 +146,10 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 		a.warn("the progress cannot be saved: " + kept.Err.Error())
 	}
 	s = col.Await(ctx)
-	if err := recordComparison(a.state().partings, s, result); err != nil {
+	if err := result.Record(a.state().partings, s); err != nil {
 		a.warn("check and recover will not know of this result: " + err.Error())
 	}
 	return result, s, nil
-}
-
-func whatDiffers(r *verify.Result) string {
-	var tables []string
-	for i := range r.Tables {
-		if r.Tables[i].Verdict == verify.Different {
-			tables = append(tables, r.Tables[i].Name)
-		}
-	}
-	return cmp.Or(phrase.Some(tables), "the definitions of tables")
-}
-
-// recordComparison stores which members differ, or were read whole and are equal, for the diagnosis and recover.
-func recordComparison(store *apart.Store, s *model.Snapshot, r *verify.Result) error {
-	if s == nil || r == nil {
-		return nil
-	}
-	noMajority := len(r.Outliers) == 0 && len(r.UnlikeSource) == 0
-	var compared, unequal []string
-	for _, server := range r.Servers {
-		if server.Excluded != "" || s.Members().Node(server.ID) == nil {
-			continue
-		}
-		compared = append(compared, server.ID)
-		if r.Differs() && (noMajority || slices.Contains(r.Outliers, server.Name)) {
-			unequal = append(unequal, server.ID)
-		}
-	}
-	switch {
-	case len(compared) < 2:
-		return nil
-	case len(unequal) > 0:
-		return store.MarkUnequal(s, unequal, whatDiffers(r), r.Began)
-	case r.Proves(compared) && r.Resumed != nil:
-		return store.MarkSound(s, compared, r.Resumed.Began)
-	case r.Proves(compared):
-		return store.MarkSound(s, compared, r.Began)
-	}
-	return nil
 }
 
 // clearsSplitBrain reports whether the comparison proves that no split brain on record left different data.

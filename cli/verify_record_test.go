@@ -31,7 +31,7 @@ func TestADifferenceIsKeptUntilAWholeComparisonFindsNone(t *testing.T) {
 		for _, n := range s.Nodes {
 			r.Servers = append(r.Servers, verify.Server{ID: n.ID, Name: n.Name})
 		}
-		actiontest.Must(t, recordComparison(store, s, r))
+		actiontest.Must(t, r.Record(store, s))
 		store.FillFlaws(s)
 		var unequal []string
 		for _, n := range s.Nodes {

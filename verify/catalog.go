@@ -49,6 +49,15 @@ func Wanted(patterns []string, schema, table string) bool {
 	return wanted || !named
 }
 
+// Exactly returns the patterns that match these tables, each given as schema.table, and no others.
+func Exactly(tables []string) (patterns []string) {
+	escape := strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "!", `\!`)
+	for _, table := range tables {
+		patterns = append(patterns, escape.Replace(table))
+	}
+	return patterns
+}
+
 // names returns the wanted tables that exist on any server.
 func (r *run) names(ctx context.Context) ([]name, error) {
 	has := make([][]name, len(r.servers))

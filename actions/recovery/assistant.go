@@ -45,6 +45,7 @@ type Assistant struct {
 	failed     failedStep
 	expired    int // confirmations in a row whose step has not become the next one again
 	own        ownWrites
+	vote       afterVote
 	left       left.List
 }
 
@@ -85,6 +86,8 @@ func (a *Assistant) evidence() *Evidence {
 		Attempts: a.Runner.Attempts(), Choices: choicesOf(withObserved(a.entries, s)),
 		listening: a.listening, hindrance: a.hindrance, ownLines: a.own.lines, gaveUp: a.gaveUp, left: a.left,
 	}
+	a.vote.update(e)
+	e.vote = a.vote
 	a.progress = withProgress(a.progress, e)
 	e.Choices.Losers, e.progress, e.garbds = lookup.GivenUp(s), a.progress, a.garbds
 	return e

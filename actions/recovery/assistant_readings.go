@@ -44,6 +44,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	a.mutex.Lock()
 	a.entries = withObserved(a.entries, s)
 	a.mutex.Unlock()
+	a.compareSurvivors(ctx)
 	if s == nil || !a.Hosts.Known() || a.closesASide(s) {
 		return
 	}

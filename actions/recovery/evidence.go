@@ -37,6 +37,7 @@ type Evidence struct {
 	listening []string           // IDs of the nodes whose group port is open, although nothing else of them can be read
 	hindrance string             // why galeratop itself could not recover a position
 	ownLines  map[string]ownLine // by node ID
+	vote      afterVote
 	// gaveUp has by node ID the reading at which the earlier log asked for a restart. It holds for no later one.
 	gaveUp   map[string]*host.State
 	progress map[string]stageSince        // by node ID

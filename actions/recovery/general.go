@@ -129,6 +129,7 @@ func healthy(w *world) *steps.Move {
 		return m
 	}
 	words, proven := w.equality(members)
+	_, noDoubt := w.survivorsEqual()
 	serving := phrase.Some(eachName(members))
 	m := &steps.Move{
 		Kind: steps.Done, Found: append(rowsOf(w.members), row("", "rows", words)),
@@ -150,7 +151,7 @@ func healthy(w *world) *steps.Move {
 	switch {
 	case len(left) == 0 && len(m.ByHand) > 0:
 		m.Code, m.Title = "no-arbitrator", "The cluster is up, without its arbitrator. "+m.Title
-	case len(left) == 0 && proven:
+	case len(left) == 0 && proven && noDoubt:
 		m.Code, m.Title = "whole", "The cluster is complete. "+m.Title
 	case len(left) == 0:
 		m.Code, m.Title = "unverified", "The cluster is up. "+m.Title

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -34,7 +35,7 @@ var Situations = []Situation{
 	{"unheld", "Something else could start a node whose data differs", unheld},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
 	{"parted", "Data has diverged after a split brain", differentData},
-	{"contested", "The cluster continued without the writes of others", contestedGroup},
+	{"contested", "The cluster continued without the writes of others", comparedFirst},
 	{"unequal", "The rows of the members differ", unequal},
 	{"stray-transfer", "A state transfer runs on a stopped server", strayTransfer},
 	{"members-unknown", membersUnknown, unaccounted},
@@ -77,7 +78,7 @@ func Next(e *Evidence) *steps.Move {
 	view := outlook{w.members, len(w.primaries)}
 	m.Situation, m.Name, m.Turns = situation.ID, cmp.Or(m.Name, situation.Name), view.turns(m)
 	m.Then, m.Routine = view.ahead(m), append(m.Routine, w.routineRows()...)
-	m.Found = append(w.foreignStarts(), m.Found...)
+	m.Found = slices.Concat(w.foreignStarts(), m.Found, w.voteRows(m))
 	w.announceNote(m)
 	w.reach.offerSSH(m)
 	if m.Instead != nil {

@@ -25,7 +25,7 @@ func (w *Walkthrough) Preview(ctx context.Context) *steps.Move {
 }
 
 // stillLooking are the codes of steps that say only that galeratop has not yet seen enough.
-var stillLooking = []string{"connecting", "discovering", "reading-logs"}
+var stillLooking = []string{"connecting", "discovering", "reading-logs", "comparing-rows"}
 
 // settled returns the next step that is none of those, if one comes soon.
 func (w *Walkthrough) settled(ctx context.Context) *steps.Move {

@@ -68,7 +68,7 @@ func unequal(_ *rule.View, n *model.Node) *model.Finding {
 		return nil
 	}
 	return &model.Finding{
-		Title: "The rows of " + n.Name + " differ from those of other members, as galeratop verify has found",
+		Title: "The rows of " + n.Name + " differ from those of other members, as a comparison has found",
 		Why:   "Clients get different answers, and a write to such a row can get a node voted out.",
 		Do: []string{
 			"Follow galeratop recover to choose whose rows are kept.",

@@ -141,6 +141,8 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 				"Keep a copy of its data before the SST overwrites it."},
 			step.On(model.EffectRebuild,
 				"Stop it, remove grastate.dat and start it so that it rejoins by SST. IST would not fix the difference.", n.ID),
+			{Text: "The nodes that stayed may differ too. galeratop recover compares that table first; " +
+				"galeratop verify compares all."},
 		})
 	}
 	return f

@@ -1,6 +1,8 @@
 package errorlog
 
 import (
+	"cmp"
+	"regexp"
 	"strings"
 	"time"
 
@@ -98,3 +100,25 @@ func (e *Event) ShowsDamage() bool {
 // FailedToApply reports whether the line of an Outvoted event says that the node itself could not apply the write-set.
 // Otherwise it may be the only one that could.
 func FailedToApply(line string) bool { return strings.Contains(line, "Inconsistent by consensus") }
+
+var (
+	failedEvent = regexp.MustCompile(`Could not execute \w+ event on table ([^.;]+)\.([^;]+);`)
+	foreignKey  = regexp.MustCompile("fails \\(`(.+?)`\\.`(.+?)`, CONSTRAINT .*? REFERENCES (?:`(.+?)`\\.)?`(.+?)` ")
+)
+
+// FailedTables returns the tables, as schema.table, whose rows may have kept an applier from writing; nil for any
+// other line. If a foreign key failed, the difference may be at either end of it.
+func (e *Event) FailedTables() []string {
+	if !strings.Contains(e.Text, "Could not execute") {
+		return nil
+	}
+	event := failedEvent.FindStringSubmatch(e.Text)
+	if event == nil {
+		return nil
+	}
+	tables := []string{event[1] + "." + event[2]}
+	if key := foreignKey.FindStringSubmatch(e.Text); key != nil {
+		tables = append(tables, key[1]+"."+key[2], cmp.Or(key[3], key[1])+"."+key[4])
+	}
+	return tables
+}

@@ -60,6 +60,9 @@ func lostVote(f *Facts, all Members) *Conflict {
 			out, c.Proof = append(out, n), append(c.Proof, row(n.Name, "voted out", n.Outvoted))
 		}
 	}
+	if len(out) == 0 {
+		return nil
+	}
 	group := f.Primaries[0]
 	for _, n := range group {
 		if n.Damaged {
@@ -67,7 +70,13 @@ func lostVote(f *Facts, all Members) *Conflict {
 		}
 	}
 	c.Title = "Whose data do you keep? " + out.names() + " may have applied a write on which the others failed"
-	c.Sides, c.Lost = []Members{group, out}, "the writes since the vote, and the rows that only that side has"
+	c.addByRows(group)
+	if len(c.Sides) > 1 {
+		c.Title = "Whose data do you keep? " + out.names() + " lost a vote, and the rows of " + group.names() +
+			" differ too"
+		c.Means = "The nodes that won the vote have only met the same error. None of them is known to be right."
+	}
+	c.Sides, c.Lost = append(c.Sides, out), "the writes since the vote, and the rows that only that side has"
 	return c
 }
 
@@ -92,19 +101,27 @@ func uncompared(_ *Facts, contenders Members) *Conflict {
 // unequalRows tells members apart whose rows galeratop verify has found to differ.
 func unequalRows(_ *Facts, all Members) *Conflict {
 	c := &Conflict{
-		Code: CodeUnequal, Title: "Whose rows do you keep? galeratop verify has found that they differ",
-		Means:  "The nodes have applied the same write-sets, so some rows were changed outside Galera.",
+		Code: CodeUnequal, Title: "Whose rows do you keep? A comparison has found that they differ",
+		Means: "The nodes have applied the same write-sets, so some rows were changed outside Galera, " +
+			"or by a schema change that gave each node other values.",
 		Advice: "If you have corrected the rows, leave this recovery, and run galeratop verify again.",
 		Lost:   "the rows that only that side has",
 	}
+	c.addByRows(all.in(Primary))
+	return c
+}
+
+// addByRows adds a side for each member whose rows were found to differ, and one for the rest.
+func (c *Conflict) addByRows(group Members) {
 	var rest Members
-	for _, n := range all.in(Primary) {
+	for _, n := range group {
 		if flaw := n.Unequal; flaw != nil {
 			c.Sides, c.Proof = append(c.Sides, Members{n}), append(c.Proof, row(n.Name, "differs in", flaw.Proof))
 		} else {
 			rest = append(rest, n)
 		}
 	}
-	c.Sides = append(c.Sides, rest)
-	return c
+	if rest != nil {
+		c.Sides = append(c.Sides, rest)
+	}
 }
