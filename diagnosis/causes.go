@@ -11,6 +11,9 @@ import (
 // covered reports whether confirmed findings of other rules take the place of x.
 func (d *Diagnosis) covered(x *trackedFinding) bool {
 	for _, other := range d.seen {
+		if killsSpared(&other.Finding, &x.Finding) && other.confirmed {
+			return true
+		}
 		sameSubject := other.About == "" || x.About == "" || other.About == x.About
 		if other.Rivals != nil && rule.Proves(x.Cause, x.Rivals) {
 			continue
@@ -20,6 +23,16 @@ func (d *Diagnosis) covered(x *trackedFinding) bool {
 		}
 	}
 	return d.explained(x)
+}
+
+// killsSpared reports whether a finding advises to kill the backup that another would let finish. The first knows whom
+// it hurts.
+func killsSpared(f, sparing *model.Finding) bool {
+	thread := sparing.Blame.Spared
+	if thread == 0 || !slices.Contains(f.Nodes, sparing.Nodes[0]) {
+		return false
+	}
+	return f.Action != "" && (f.Thread == thread || slices.Contains(f.Blame.Threads, thread))
 }
 
 // mayReplace reports whether a finding could stand for one of that cluster and level. If config.toml keeps it below the

@@ -117,6 +117,10 @@ func TestTheFirstStepEndsWhatTheVerdictNames(t *testing.T) {
 		"a long rollback": {
 			stalledBy(rollsBack(clue.Rollback{Thread: 42, Rows: 900_000, PerSecond: 9000})), "no-writes", clue.Evict, nil,
 		},
+		"a rollback to a savepoint": {stalledBy(func(n *model.Node) {
+			rollsBack(clue.Rollback{Thread: 42, Rows: 900_000, PerSecond: 9000})(n)
+			n.Process(42).Command, n.Process(42).Query = "Query", "/* job */ rollback  work to s1"
+		}), "no-writes", "", nil},
 		"a rollback that is nearly done": {
 			stalledBy(rollsBack(clue.Rollback{Thread: 42, Rows: 9000, PerSecond: 9000})), "no-writes", "", nil,
 		},
@@ -162,5 +166,18 @@ func TestEveryCauseOfAStallHasAStepOrAReasonForNone(t *testing.T) {
 		if f := diagnosed(Rules(), 15, do).Findings[0]; f.Cause != cause || f.Action == "" {
 			t.Errorf("%s: want a step, got %q for the cause %q", cause, f.Action, f.Cause)
 		}
+	}
+}
+
+func TestABackupThatIsToBeKilledIsNotAlsoLeftToFinish(t *testing.T) {
+	dump := session(42, "app", "Writing to net", "SELECT /*!40001 SQL_NO_CACHE */ `id` FROM `items`", 60)
+	s := diagnosed(Rules(), 15, func(_ int, a, _, _ *model.Node) {
+		besidePool(a, dump, session(50, "app", "Waiting for table flush", "SELECT * FROM items", 8))
+	})
+	if f := findingOf(s, "clients-wait"); f == nil || f.Thread != dump.ID {
+		t.Fatalf("want the kill of the dump, got %+v", f)
+	}
+	if f := findingOf(s, "backup"); f != nil {
+		t.Errorf("want no second advice on the dump, got %q", f.Do)
 	}
 }

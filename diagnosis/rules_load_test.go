@@ -102,6 +102,13 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			bad: lost(2, 30), near: lost(0.8, 3),
 		},
 		{
+			rule: "conflicts", name: "snapshot isolation", facts: "50 62%", level: model.LevelWarning,
+			bad: together(lost(50, 10), func(_ int, a, _, _ *model.Node) {
+				modeltest.Set(a, model.SnapshotIsolation, "ON")
+			}),
+			near: lost(50, 5000),
+		},
+		{
 			rule: "conflicts", name: "many", facts: "50 62%", level: model.LevelWarning,
 			bad: lost(50, 10), near: lost(50, 5000),
 		},

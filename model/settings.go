@@ -50,3 +50,10 @@ var origins = map[string]Origin{
 
 // ParseOrigin converts a server's name for the origin of a value.
 func ParseOrigin(word string) Origin { return origins[word] }
+
+// SnapshotIsolation is on by default from MariaDB 11.6.2.
+const SnapshotIsolation = "innodb_snapshot_isolation"
+
+// IsolatesSnapshots reports whether a transaction fails with error 1020 if it changes a row that another has changed
+// since its first read, even on the same node.
+func (n *Node) IsolatesSnapshots() bool { return ParseFlag(n.Setting(SnapshotIsolation)) == On }

@@ -169,3 +169,13 @@ func Busiest(n *model.Node) *model.Process {
 func AppliersHeld(n *model.Node) bool {
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return p.System() && WaitsForLock(&p) })
 }
+
+// RollsBackToSavepoint reports whether a thread undoes only a part of its transaction, which keeps its locks. InnoDB
+// shows that like a whole rollback. p may be nil.
+func RollsBackToSavepoint(p *model.Process) bool {
+	if p == nil {
+		return false
+	}
+	words := strings.Join(strings.Fields(sqlscan.Bare(p.Query)), " ")
+	return Begins(words, []string{"ROLLBACK TO", "ROLLBACK WORK TO"})
+}

@@ -209,7 +209,9 @@ func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duratio
 	if n.Synced() && !b.holds { // the verdict has nothing to explain
 		f.Kind = model.KindStanding
 	}
-	if !b.harmless() {
+	if b.harmless() {
+		f.Blame.Spared = b.ID
+	} else {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
 		f.Do = []string{
 			"Send the clients of " + n.Name + " to another node.", "Read the log of the backup job: its target may be slow or full.",

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -65,6 +66,15 @@ func conflicts(v *rule.View) []model.Finding {
 		tables = " (most written now: " + hot + ")"
 	}
 	f.Do = []string{"Send the writes of the hot tables to one node only" + tables + "; the conflicts stop at once."}
+	if n := lists.Find(v.Nodes, (*model.Node).IsolatesSnapshots); n != nil {
+		f.Evidence = append(f.Evidence, rule.Reported(n, model.SnapshotIsolation, n.Setting(model.SnapshotIsolation)))
+		f.Do = []string{
+			"Send the writes of the hot tables to one node only" + tables + ". That alone may not help: with " +
+				"innodb_snapshot_isolation on, transactions that read and then change a row fail with error 1020.",
+			"Have the application retry error 1020 like a deadlock. With innodb_snapshot_isolation = OFF they " +
+				"wait instead, but may overwrite each other's changes.",
+		}
+	}
 	f.Do = append(f.Do,
 		"Keep transactions short, and spread shared counters and queues over several rows.",
 		"To see which statements, turn on wsrep_log_conflicts for a minute and read the error log.")

@@ -152,6 +152,7 @@ func purgeIsHeld(f *model.Finding, n *model.Node, length int64, t *openTrx) {
 	}
 	if t.p != nil && threads.Dumps(t.p) {
 		f.Do = []string{"It is a dump: let it finish if you can, since an interrupted one has to start over. Purge catches up afterwards."}
+		f.Blame.Spared = t.Thread
 		return
 	}
 	if length >= heldWarning {

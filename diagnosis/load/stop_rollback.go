@@ -54,20 +54,30 @@ func rollbackCause(v *rule.View, s *stall.Stall) *model.Finding {
 	if r.Thread == 0 {
 		whose = "a transaction that a crash has left open"
 	}
+	rows, about, partial := formatRows(r.Rows), "about ", threads.RollsBackToSavepoint(n.Process(r.Thread))
+	if partial {
+		whose, rows, about = whose+" to a savepoint", "at most "+rows, "at most "
+	}
 	if r.PerSecond > 0 {
-		left = "about " + phrase.Span(max(r.TimeLeft(), time.Second))
+		left = about + phrase.Span(max(r.TimeLeft(), time.Second))
 	} else {
 		v.Suspect(model.LevelNotice) // the next reading tells
 	}
 	v.Want(n, model.SubjectTransactions)
 	f := &model.Finding{
 		Cause: model.CauseRollback, Nodes: []string{n.ID},
-		Title: fmt.Sprintf("%s rolls back %s (%s left, %s)", n.Name, whose, formatRows(r.Rows), left),
+		Title: fmt.Sprintf("%s rolls back %s (%s left, %s)", n.Name, whose, rows, left),
 		Why: "A transaction keeps its locks until its rollback is done, also against the appliers. " +
 			"Meanwhile the disk is busy, and the buffer pool misses.",
 		Advice: step.Harmless("Wait if you can. No kill helps, and a restart would have to finish the same rollback.",
 			"Send the clients of "+n.Name+" to another node."),
 		Evidence: []model.Evidence{rule.Reported(n, "rows to roll back", phrase.Int(r.Rows))},
+	}
+	if partial {
+		f.Why = "It stops at the savepoint, which may be at any moment: the server does not show where that is. " +
+			"The transaction then stays open, and keeps its locks."
+		f.Advice = slices.Insert(f.Advice, 1, step.Step{Text: "Then have its client commit or roll back."})
+		f.Evidence[0].Variable = "rows changed"
 	}
 	if p := n.Process(r.Thread); p != nil {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "thread", rule.DraftThread(p)))
@@ -77,7 +87,7 @@ func rollbackCause(v *rule.View, s *stall.Stall) *model.Finding {
 			{Cause: "the appliers wait for the rollback", Check: "they go on when it ends"},
 			{Cause: "they wait for something else", Check: "the Locks pane shows what"},
 		}
-	} else if r.TimeLeft() > worthWaiting {
+	} else if r.TimeLeft() > worthWaiting && !partial {
 		holder.TakeOut(v, n, f)
 	}
 	return f

@@ -70,10 +70,10 @@ func explainFailures(v *rule.View, f *model.Finding, named bool) {
 // suspectSnapshotIsolation names error 1020 where it can happen. No status variable counts it. The title has it only if
 // the server rolls back clients' transactions, and nothing else is suspected there.
 func suspectSnapshotIsolation(v *rule.View, f *model.Finding) {
-	const name = "innodb_snapshot_isolation"
+	const name = model.SnapshotIsolation
 	for _, id := range f.Nodes {
 		n := v.Snapshot.Whole().Node(id)
-		if model.ParseFlag(n.Setting(name)) != model.On {
+		if !n.IsolatesSnapshots() {
 			continue
 		}
 		counts := total(v, n)

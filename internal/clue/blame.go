@@ -55,6 +55,7 @@ type Blame struct {
 	Host      string // the client that leaks connections, if one is named
 	QueryRule QueryRule
 	Threads   []uint64 // all sessions of the backup that the finding's thread belongs to
+	Spared    uint64   // the thread of a backup that the finding advises to let finish
 	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
 	// config.toml can accept it for either.
 	Subject, Node string

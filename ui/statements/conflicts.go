@@ -109,6 +109,10 @@ func (c *conflicts) view(e *console.Env, width int) []string {
 		"Clients get error 1213 as for a deadlock, "+
 		"but another node changed the same rows first: a certification failure is found at COMMIT, a brute-force abort ends an open "+
 		"transaction. One transaction may count as both.", width)
+	if slices.ContainsFunc(e.Snap.Nodes, (*model.Node).IsolatesSnapshots) {
+		lines = e.AppendProse(lines, e.St.Dim, "innodb_snapshot_isolation is on, so with one writer they may fail "+
+			"with error 1020 instead.", width)
+	}
 	return e.AppendProse(lines, e.St.Dim, c.moreDetail(), width)
 }
 

@@ -222,6 +222,11 @@ func advise(n *model.Node, h *threads.Owner, sessions []*model.Process) []step.S
 			"If that lasts, check the disk of "+n.Name+" (iostat -x, dmesg). If the disk is idle, "+
 				"the server is deadlocked.",
 		)
+	case threads.RollsBackToSavepoint(p):
+		return step.Harmless(
+			fmt.Sprintf("Wait: thread %d rolls back to a savepoint, and keeps its lock even after that.", h.ID),
+			"Then have its client commit or roll back.",
+		)
 	case kill.RollsBack(n, p):
 		return step.Harmless(
 			fmt.Sprintf("Wait: thread %d rolls back, and keeps its lock until that is done.", h.ID),

@@ -70,7 +70,7 @@ func (f *finder) find(l *Line) (m *message, c *Cause) {
 			}
 		}
 	}
-	return m, c
+	return m, c.For(l.Text)
 }
 
 // Landmarks returns an extended regular expression, for grep and awk, of the lines that tell a node's history. Each of

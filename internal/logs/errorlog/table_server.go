@@ -2,6 +2,7 @@ package errorlog
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -191,8 +192,8 @@ var serverCauses = []Cause{
 	},
 	{
 		ID: CauseCorrupt, Side: JoinerDonor, Rank: Likely, Meaning: "its data is damaged",
-		Cure:      "If another node has the data, rebuild this one by SST. If not, " + forceRecovery,
-		Otherwise: "If no other node has the data, " + forceRecovery,
+		Cure:      rebuildOrElse + forceRecovery,
+		Otherwise: withoutDonor + forceRecovery,
 		Effect:    model.EffectRebuild,
 		Traces: inErrors(
 			"orruption", "is corrupt", "are corrupt", "orrupted page", "orrupted file", "orrupt log",
@@ -209,6 +210,28 @@ var serverCauses = []Cause{
 
 // What is left when no node can give an SST.
 const (
+	rebuildOrElse    = "If another node has the data, rebuild this one by SST. If not, "
+	withoutDonor     = "If no other node has the data, "
 	rollBackPrepared = "move a damaged tc.log aside, and start it once with --tc-heuristic-recover=rollback."
-	forceRecovery    = "copy the data directory before you try innodb_force_recovery."
+	forceRecovery    = "copy the data directory before you try innodb_force_recovery, which helps only InnoDB."
 )
+
+// otherEngines are in a line about the files of Aria or MyISAM.
+var otherEngines = []string{"Aria ", "aria_log", ".MAI", ".MAD", ".MYI", ".MYD"}
+
+// For returns the cause with the cure that fits the engine in a line. c may be nil.
+func (c *Cause) For(text string) *Cause {
+	if c == nil || c.ID != CauseCorrupt || !containsAny(text, otherEngines) {
+		return c
+	}
+	return corruptOutsideInnoDB()
+}
+
+// corruptOutsideInnoDB has one address, by which causes are compared.
+var corruptOutsideInnoDB = sync.OnceValue(func() *Cause {
+	const check = "copy the data directory before you try aria_chk -r on an Aria table, or myisamchk -r on a " +
+		"MyISAM one. If Aria's recovery has failed, also move aria_log.* aside."
+	fitted := *CauseByID(CauseCorrupt)
+	fitted.Cure, fitted.Otherwise = rebuildOrElse+check, withoutDonor+check
+	return &fitted
+})

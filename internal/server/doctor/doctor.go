@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -35,7 +36,8 @@ type Check struct {
 	Without []string `json:"without,omitempty"` // what the gap hides or prevents
 	Fix     Fix      `json:"fix,omitzero"`
 
-	purpose purpose // the block that has Fix.SQL, if any
+	purpose  purpose // the block that has Fix.SQL, if any
+	notReady bool    // the server has refused the check with error 1047
 }
 
 // Fix closes a gap.
@@ -122,9 +124,21 @@ func (d *Doctor) server(ctx context.Context, snapshot *model.Snapshot, n *model.
 	s.account = quoteAccount(user)
 	login := Check{ID: "login", Status: OK, Text: "login as " + s.account + " to " + s.Server.Version}
 	first, privileges := []Check{login, d.encryption(ctx, s, n.Address)}, s.withDenied(s.privileges(ctx), snapshot, n)
-	return slices.Concat(
-		first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)}, otherGaps(snapshot, n), defects(&s.Server),
-	)
+	checks := slices.Concat(first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)})
+	if status := n.Status(); status.Galera() && !status.InPrimary() {
+		return slices.Concat(outsideOfPrimary(status, checks), defects(&s.Server))
+	}
+	return slices.Concat(checks, otherGaps(snapshot, n), defects(&s.Server))
+}
+
+// outsideOfPrimary puts the state of a node in the place of the checks that it has refused for that state.
+func outsideOfPrimary(status *model.Status, checks []Check) []Check {
+	state := Check{
+		ID: "primary", Status: Unknown, Text: "the node is " + model.Printable(status.ClusterStatus, 40) +
+			", so it refuses queries, and is checked only in part",
+		Fix: Fix{Advice: "galeratop check says why, and galeratop recover brings it back. Then run doctor again"},
+	}
+	return append(slices.DeleteFunc(checks, func(c Check) bool { return c.notReady }), state)
 }
 
 func noLogin(f *model.Failure) Check {
@@ -143,7 +157,12 @@ func noLogin(f *model.Failure) Check {
 }
 
 func unknown(id, what string, err error) Check {
-	return Check{ID: id, Status: Unknown, Text: what + ": " + model.Printable(err.Error(), 300)}
+	const errNotReady = 1047
+	refusal, refused := errors.AsType[*mysql.MySQLError](err)
+	return Check{
+		ID: id, Status: Unknown, Text: what + ": " + model.Printable(err.Error(), 300),
+		notReady: refused && refusal.Number == errNotReady,
+	}
 }
 
 // quoteAccount turns CURRENT_USER() into a name for GRANT. Backticks mean the same under every sql_mode, unlike a

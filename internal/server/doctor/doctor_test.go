@@ -151,3 +151,12 @@ func matchGolden(t *testing.T, golden string, nodes []Node) {
 		t.Errorf("not as in %s (%v):\n%s", golden, err, &got)
 	}
 }
+
+func TestANonPrimaryNodeIsNamedInPlaceOfItsRefusals(t *testing.T) {
+	checks := outsideOfPrimary(&model.Status{ClusterStatus: model.NonPrimary}, []Check{
+		unknown("refused", "", &mysql.MySQLError{Number: 1047}), unknown("lost", "", io.EOF),
+	})
+	if len(checks) != 2 || checks[0].ID != "lost" || !strings.Contains(checks[1].Text, model.NonPrimary) {
+		t.Errorf("want the other failure and the state, got %+v", checks)
+	}
+}
