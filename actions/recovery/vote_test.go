@@ -47,7 +47,8 @@ func TestSurvivorsThatDifferAreNotOneSide(t *testing.T) {
 		w.voted(verify.Different, "shop.pages")
 		w.flaw(1, model.FlawUnequal)
 		w.flaw(2, model.FlawUnequal)
-		if keep, losers := newWorld(w.Evidence).resolveChoice("db1"); keep == "" || !slices.Contains(losers, "db2:3306") {
+		keep, losers := newWorld(w.Evidence).resolveChoice("db1")
+		if keep == "" || !slices.Contains(losers, "db2:3306") {
 			t.Errorf("%s: want db2 given up for db1, got %q", line, losers)
 		}
 	}
