@@ -72,10 +72,11 @@ type hostWatch struct {
 }
 
 // watch starts to read a node's host once its server has answered and named its data directory, or hangs.
-// It passes on what is known.
+// It passes on what is known. The login ends with the server, since a stop may wait for all processes beside it.
 func (h *hostWatches) watch(n *model.Node) *hostWatch {
 	w := h.nodes[n.ID]
-	if w != nil && w.address != n.Address {
+	closed := n.Link == model.LinkDown && n.Failure != nil && n.Failure.Kind == model.FailRefused
+	if w != nil && (w.address != n.Address || closed) {
 		w.stop()
 		delete(h.nodes, n.ID)
 		w = nil

@@ -107,6 +107,21 @@ func TestFiguresOfAHostThatHangsBecomeUnknownAndReturn(t *testing.T) {
 	})
 }
 
+func TestTheLoginEndsWithTheServer(t *testing.T) {
+	withHostBench(t, func(b *hostBench) {
+		b.pass(3)
+		stopped := &model.Node{ID: "db1", Link: model.LinkDown, Failure: &model.Failure{Kind: model.FailRefused}}
+		b.usage.fill(&model.Snapshot{At: time.Now(), Nodes: []*model.Node{stopped}})
+		synctest.Wait()
+		if b.closed.Load() != 1 {
+			t.Error("it is still open")
+		}
+		if s, _ := b.pass(3); !s.Nodes[0].Host.Cores.Known {
+			t.Errorf("after the next start: %+v", s.Nodes[0].Host)
+		}
+	})
+}
+
 func TestADeadHostIsNotWaitedForLong(t *testing.T) {
 	withHostBench(t, func(b *hostBench) {
 		b.hangs.Store(true)
