@@ -94,7 +94,7 @@ func TestAListOfEvictionsThatKeepsNobodyOutIsToBeCleared(t *testing.T) {
 }
 
 func TestAnEvictionIsAdvisedOnlyWhileTheMemberStallsTheGroup(t *testing.T) {
-	for seconds, want := range map[int]model.Level{24: model.LevelCritical, 31: model.LevelWarning} {
+	for seconds, want := range map[int]model.Level{24: model.LevelCritical, 25: model.LevelWarning} {
 		s := diagnosed(Rules(), seconds, func(i int, a, b, c *model.Node) { pauses(min(i, 18), a, b, c) })
 		f := findingOf(s, "unsteady-member")
 		if f == nil || f.Level != want || (f.Action == clue.Evict) != (want == model.LevelCritical) {

@@ -20,6 +20,9 @@ const (
 	sameTime     = 2 * time.Second
 	// calmSpan is how long a member must have held up nobody before it no longer counts as stalling the group.
 	calmSpan = 10 * time.Second
+	// servedSpan is the same for a member that is seen to serve. It outlasts the runs of a starved server, and leaves
+	// time to notice: the verdict must have changed when the clients have been served for calmSpan.
+	servedSpan = 6 * time.Second
 )
 
 // unsteady returns the node that has lately been the only one to answer late, and that the group has dropped or has
@@ -54,6 +57,9 @@ func KeepsStalling(v *rule.View) (n *model.Node, times []time.Time) {
 // StillStalls reports whether the group has just waited for a node or dropped it, or is likely to wait for it now. The
 // silence of a node that the group has gone on without holds up nobody.
 func StillStalls(v *rule.View, n *model.Node) bool {
+	if servesWell(v, n) {
+		return false
+	}
 	isRecent := func(at time.Time) bool { return v.At.Sub(at) < calmSpan }
 	if slices.ContainsFunc(lapses(v, n), isRecent) {
 		return true
@@ -61,6 +67,17 @@ func StillStalls(v *rule.View, n *model.Node) bool {
 	awaits := func(c *model.Component) bool { return slices.Contains(c.Silent, n.ID) }
 	takesPart := n.Up() || slices.ContainsFunc(lookup.Primaries(v.Snapshot), awaits)
 	return takesPart && wasLate(v, n, v.At, calmSpan)
+}
+
+// servesWell reports whether a member has answered in time for servedSpan. That counts up to its last answer, since it
+// may stand still again by now.
+func servesWell(v *rule.View, n *model.Node) bool {
+	if !n.Synced() || !judge.IsMember(n) {
+		return false
+	}
+	isRecent := func(at time.Time) bool { return n.Sample.At.Sub(at) <= servedSpan }
+	isLate := func(t model.Trouble) bool { return t.Node == n.ID && isRecent(t.At) }
+	return !slices.ContainsFunc(v.Recent(model.TroubleLate), isLate) && !slices.ContainsFunc(Drops(v, n), isRecent)
 }
 
 // AwaitedBy returns another member that the commits of a node may be waiting for, or nil. From the node itself, that
