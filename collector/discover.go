@@ -234,8 +234,9 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	if !a.inKubernetes() {
 		a.nodes.nameUnsampled()
 	}
-	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster, Looking: a.discovering || a.pendingProbes > 0}
-	s.Looking = s.Looking || a.pods.Looking
+	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster}
+	s.MembersFound = !a.discovering && !a.pods.Looking
+	s.Looking = !s.MembersFound || a.pendingProbes > 0
 	for _, n := range a.nodes {
 		s.Nodes = append(s.Nodes, n.view(now))
 	}

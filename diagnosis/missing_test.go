@@ -94,6 +94,32 @@ func TestWhileMembersAreBeingLookedForNobodyIsToldToBootstrap(t *testing.T) {
 	}
 }
 
+func TestLostQuorumIsToldWhileHostsAreStillBeingRead(t *testing.T) {
+	dead := modeltest.NonPrimary("db2", "db2")
+	dead.Link, dead.Failure = model.LinkDown, &model.Failure{Kind: model.FailTimeout}
+	for want, other := range map[string]*model.Node{
+		"primary-unknown": dead, "no-primary": modeltest.NonPrimary("db2", "db2"),
+	} {
+		d := NewDiagnosis()
+		var s *model.Snapshot
+		for range 2 {
+			nodes := []*model.Node{modeltest.NonPrimary("db1", "db1"), other}
+			s = &model.Snapshot{At: modeltest.Noon, Nodes: nodes, Looking: true, MembersFound: true}
+			galera.Complete(s)
+			d.Next(s)
+		}
+		f := findingOf(s, want)
+		if f == nil || s.Headline.Level != model.LevelCritical {
+			t.Fatalf("got %s, want a critical %s", ids(s), want)
+		}
+		for _, step := range f.Steps {
+			if step.Effect == model.EffectBootstrap {
+				t.Errorf("%s advises a bootstrap, want none before the hosts are read", want)
+			}
+		}
+	}
+}
+
 func TestAnOldAddressThatLeadsToAnotherClusterIsNoSplitBrain(t *testing.T) {
 	ours, theirs := []string{"db1", "db2"}, []string{"x1", "x2"}
 	var nodes []*model.Node

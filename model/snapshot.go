@@ -29,7 +29,9 @@ type Snapshot struct {
 	PeerLinks []PeerLink `json:"peer_links,omitempty"`
 	// LinksPending is true for the second or so that a host needs to show its links, at first and after a view change.
 	LinksPending bool `json:"-"`
-	// Looking is true while member discovery is in progress; a node found later may change the verdict.
+	// MembersFound is true once the servers name no further node, although Looking may still wait for hosts or logs.
+	MembersFound bool `json:"-"`
+	// Looking is true while members are discovered, or hosts and logs are first read. Either may change the verdict.
 	Looking   bool       `json:"looking,omitempty"`
 	Flow      *Flow      `json:"flow,omitempty"`
 	Transfers []Transfer `json:"transfers,omitempty"`
@@ -118,3 +120,7 @@ func (s *Snapshot) SolePrimary() *Component {
 
 // AllUnreachable reports whether no server answers, in which case missing data proves nothing.
 func (s *Snapshot) AllUnreachable() bool { return !slices.ContainsFunc(s.Nodes, (*Node).Up) }
+
+// Discovering reports whether a node may yet be found that changes what the servers show. A finding that rests on the
+// servers alone waits for this, and not for Looking: a dead host takes long to fail.
+func (s *Snapshot) Discovering() bool { return s.Looking && !s.MembersFound }

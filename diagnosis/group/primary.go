@@ -134,7 +134,7 @@ func findPartition(v *rule.View) []model.Finding {
 
 func findNoPrimary(v *rule.View) []model.Finding {
 	cut := cutOff(v)
-	if len(cut) == 0 || v.Looking || v.AnyPrimary() || len(possibleMembers(v)) > 0 || joining(v) {
+	if len(cut) == 0 || v.Discovering() || v.AnyPrimary() || len(possibleMembers(v)) > 0 || joining(v) {
 		return nil
 	}
 	who := v.JoinNames(cut) + phrase.Agree(len(cut), " is", " are")
@@ -152,6 +152,8 @@ func findNoPrimary(v *rule.View) []model.Finding {
 	check := "Check that every cluster member is on this screen and that no arbitrator or node elsewhere is still in a Primary Component. " +
 		"One you cannot see may still accept writes."
 	switch {
+	case v.Looking:
+		f.Do = append(f.Do, check, "Do not bootstrap yet: the hosts are still being read.")
 	case !known:
 		f.Do = append(f.Do, check, "Do not bootstrap yet: the nodes have different histories or do not report their seqno, so the most advanced one is unknown.")
 	default:
@@ -183,7 +185,7 @@ func joining(v *rule.View) bool {
 
 func findPrimaryUnknown(v *rule.View) []model.Finding {
 	cut, away := cutOff(v), possibleMembers(v)
-	if len(cut) == 0 || v.Looking || v.AnyPrimary() || len(away) == 0 || joining(v) {
+	if len(cut) == 0 || v.Discovering() || v.AnyPrimary() || len(away) == 0 || joining(v) {
 		return nil
 	}
 	names, gone := v.JoinNames(cut), v.JoinNames(away)

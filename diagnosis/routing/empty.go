@@ -22,7 +22,7 @@ func findEmptyPools(f *front) []model.Finding {
 	if writes := empty.where(route.writes); len(writes) > 0 {
 		empty = writes
 	}
-	if len(empty) == 0 || f.Looking {
+	if len(empty) == 0 || f.Discovering() {
 		return nil
 	}
 	x := model.Finding{

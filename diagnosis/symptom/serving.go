@@ -42,7 +42,7 @@ func findOutage(v *rule.View) []model.Finding {
 	if len(unknown) > 0 && slices.ContainsFunc(out, judge.Joins) {
 		return nil
 	}
-	if len(out) == 0 || v.Looking || slices.ContainsFunc(v.Nodes, serves) {
+	if len(out) == 0 || v.Discovering() || slices.ContainsFunc(v.Nodes, serves) {
 		return nil
 	}
 	who := phrase.Some(rule.NodeNames(out)) + phrase.Agree(len(out), " refuses", " refuse") + " all queries"
@@ -63,7 +63,7 @@ func findOutage(v *rule.View) []model.Finding {
 
 func findClosed(v *rule.View) []model.Finding {
 	out := v.Select(func(n *model.Node) bool { return closed(n) && !judge.Joins(n) && !v.Drained(n) })
-	if len(out) == 0 || v.Looking { // the rest of the cluster decides what this means
+	if len(out) == 0 || v.Discovering() { // the rest of the cluster decides what this means
 		return nil
 	}
 	return []model.Finding{{
@@ -79,7 +79,7 @@ func findClosed(v *rule.View) []model.Finding {
 func findNoneFit(v *rule.View) []model.Finding {
 	joining := slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.Joiner != "" })
 	members := v.Select(judge.IsMember)
-	if joining || v.Looking || len(members) < 2 {
+	if joining || v.Discovering() || len(members) < 2 {
 		return nil
 	}
 	f := model.Finding{Nodes: rule.IDs(members)}
