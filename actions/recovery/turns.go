@@ -94,6 +94,8 @@ func (n *node) status() string {
 		return nodes.StateText(n.Node)
 	case n.state == isStopped:
 		return "stopped"
+	case n.isUnaccepted(): // nothing was sent to it, and its host may be off
+		return "not accepted"
 	case n.state == unresponsive || n.state == rejectsUs:
 		return "running, but not answering"
 	}

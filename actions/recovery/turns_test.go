@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
 )
 
 func placed(m *steps.Move) (out []string) {
@@ -30,5 +31,16 @@ func TestEveryNodeThatIsOutHasOneStepAhead(t *testing.T) {
 	}
 	if m := oneStopped().next(); m.Kind != steps.Act || len(m.Then) > 0 {
 		t.Errorf("after the last start (%s): %q", m.Kind, m.Then)
+	}
+}
+
+func TestANodeThatWasNeverAskedIsNotSaidToRun(t *testing.T) {
+	statusAfter := func(kind model.FailureKind) string {
+		n := &node{Node: &model.Node{Link: model.LinkDown, Failure: &model.Failure{Kind: kind}}}
+		n.state = n.unreachableState()
+		return n.status()
+	}
+	if got := statusAfter(model.FailNotAccepted); got == statusAfter(model.FailAccess) {
+		t.Errorf("got %q, want other words than for a server that has refused the login", got)
 	}
 }
