@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/process/safe"
@@ -46,8 +47,8 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 	// The snapshot has the donor's side too, but may be half a minute behind the reading.
 	o, f := s.OutageOf(n.ID), r.State.Failed.Value
 	switch made := a.Action != ""; {
-	case made && own.logs == a.logs && a.Why.Explained():
-	case tellsOfFailure(o, a.name) && (o.Explained() || f.Text == ""):
+	case made && own.logs == a.logs && a.Why.Explained() && !a.isRefutedBy(o, f):
+	case tellsOfFailure(o, a.name) && (o.Explained() || f.Text == "") && !isOutdated(o, a.name, f):
 		a.Why = *o
 	case f.Text != "":
 		a.Why = model.Outage{Cause: string(f.Cause), Witness: a.name, File: r.State.Log.Value.Source, Line: f.Text}
@@ -57,8 +58,36 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 	case !made:
 		return nil
 	}
+	if !a.hasFullDisk(s, n, r) {
+		errorlog.RefuteFullDisk(&a.Why)
+	}
 	a.cure = judge.Cure(s, a.sufferer(s, n).ID, a.Why.Effect, a.Why.Cure, a.Why.Otherwise)
 	return a
+}
+
+// isRefutedBy reports whether the hosts show that a remembered cause is gone. They do not count if they showed the same
+// when the start had just failed.
+func (a *Attempt) isRefutedBy(o *model.Outage, f host.Failure) bool {
+	switch {
+	case a.Why.Cause == "" || a.Why.Refuted != "":
+		return false
+	case a.Elsewhere():
+		return o != nil && o.Refuted == a.Why.Cause && o.At.Equal(a.Why.At)
+	}
+	return f.Cause == errorlog.CauseGone
+}
+
+// isOutdated reports whether a snapshot and a newer reading of the node's host disagree on whether the cause is gone.
+func isOutdated(o *model.Outage, name string, f host.Failure) bool {
+	return f.Text != "" && o.Witness == name && (o.Cause == errorlog.CauseGone) != (f.Cause == errorlog.CauseGone)
+}
+
+// hasFullDisk reports whether the disk of the node with the evidence may be full now.
+func (a *Attempt) hasFullDisk(s *model.Snapshot, n *model.Node, r *Reading) bool {
+	if a.Elsewhere() {
+		return judge.DiskFull(s, a.sufferer(s, n))
+	}
+	return !r.State.Disk.Known() || r.State.Disk.Value.Full()
 }
 
 // tellsOfFailure reports whether the outage of a server that no longer runs is a start that failed. One that was stopped
@@ -148,6 +177,7 @@ func (r *Runner) RecordAttempt(ctx context.Context, n *model.Node, action string
 	var why model.Outage
 	if o := r.explain(ctx, n); tellsOfFailure(o, n.OwnName()) {
 		why = *o
+		errorlog.Reinstate(&why)
 	}
 	return r.record(n, action, after, why, said)
 }

@@ -14,6 +14,8 @@ type Outage struct {
 	Cause   string `json:"cause,omitempty"`
 	Meaning string `json:"meaning,omitempty"` // a clause about the witness
 	Cure    string `json:"cure,omitempty"`
+	// Refuted is the ID of the cause in the log, if its host has shown that it does not hold any more.
+	Refuted string `json:"-"`
 	// Difference is a clause that says why a write-set failed on a node that was voted out. Line is then that error.
 	Difference string `json:"difference,omitempty"`
 	// Effect is set if the cure can hurt. Otherwise is as in DraftStep.
@@ -45,6 +47,9 @@ const (
 	CauseAlone    = "alone"
 	CauseNotLast  = "not-last"
 	CauseSameUUID = "same-uuid"
+
+	CauseAwayTooLong = "away-too-long"
+	CauseGone        = "gone"
 
 	CauseOOM             = "oom-kill"
 	CauseUnresolved      = "unresolved"
@@ -79,6 +84,9 @@ const (
 
 // Explained reports whether there is a cause, or at least an error to quote. o may be nil.
 func (o *Outage) Explained() bool { return o != nil && (o.Cause != "" || o.Line != "") }
+
+// NeedsOnlyStart reports whether there is nothing to fix before the next start.
+func (o *Outage) NeedsOnlyStart() bool { return o.Cause == CauseAwayTooLong || o.Cause == CauseGone }
 
 // OutageOf returns nil if the node serves, or its host was not read.
 func (s *Snapshot) OutageOf(id string) *Outage { return s.outage(id, false) }

@@ -27,6 +27,7 @@ type Trouble struct {
 
 	Line, Meaning, Cure string
 	Rivals              []Rival
+	Over                bool // its host shows that the cause does not hold any more
 
 	Count   int  // of the lines like an unusual one
 	IsError bool // and not a warning

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/notes"
@@ -140,6 +141,9 @@ esac`)
 	ReadCertificates(t.Context(), way, "db1", facts, "/etc/mysql/ssl/server-cert.pem")
 	_, _ = Presented(t.Context(), way, "db1", facts, "10.0.0.11:4567")
 	_, _, _ = ReadEvidence(t.Context(), way, "db1", facts, true)
+	present := reader{ctx: t.Context(), transport: way, host: "db1", facts: facts}
+	present.lacksInodes(facts.DataDir)
+	present.ownerCorrected(facts.DataDir, time.Unix(1, 0))
 	data := Data{Dir: "/var/lib/mysql"}
 	for _, c := range []Change{data.MarkSafe(), data.MoveStateAside("20261123T120000Z"), data.RemoveState(), data.RemoveViewAndCache(known("/var/lib/mysql/galera.cache")), data.RemoveEngineFiles(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
 		if err := c.Apply(t.Context(), way, "db1", facts, nil); err != nil {

@@ -73,6 +73,7 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 	if h.BackFromKill(time.Now().Add(-model.TroubleSpan)) {
 		r.kernelLog(h, zone)
 	}
+	r.readPresent(h, dir, disk)
 	return history, h, err
 }
 

@@ -2,6 +2,7 @@ package host
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -51,7 +52,7 @@ func causeOf(text string) Cause {
 
 // failureOf returns why the last start failed, if it did.
 func failureOf(h *errorlog.Host) Failure {
-	o := h.Outage("", nil, time.Time{}, time.Time{})
+	o := h.OwnOutage()
 	if o.State != model.OutageFailed || o.Line == "" {
 		return Failure{}
 	}
@@ -82,7 +83,8 @@ func (r *reader) failure(s *State) Part[Failure] {
 		return Part[Failure]{}
 	}
 	if was := r.facts.Earlier; was != nil && s.Log.Value.journal { // which has a line for every attempt
-		if reflect.DeepEqual(was.Log, s.Log) && was.Server.Known() && !was.Server.Value.Running {
+		unchanged := reflect.DeepEqual(was.Log, s.Log) && !slices.Contains(refutable, was.Failed.Value.Cause)
+		if unchanged && was.Server.Known() && !was.Server.Value.Running {
 			return was.Failed
 		}
 	}
@@ -95,5 +97,6 @@ func (r *reader) failure(s *State) Part[Failure] {
 	h := &errorlog.Host{Log: s.Log.Value.Source}
 	h.AddLog(strings.Join(s.Log.Value.Lines, "\n"), zone)
 	r.examine(h, s.Server, s.DataDir, zone)
+	r.readPresent(h, s.DataDir, s.Disk)
 	return known(failureOf(h))
 }

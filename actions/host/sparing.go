@@ -14,7 +14,8 @@ import (
 var (
 	// forAnyUser are the beginnings of commands that tell any user the same, unless they fail.
 	forAnyUser = []string{
-		"cat /proc/sys/net/", "grep -hE local_address", "ls -1 /run", "ls -1 /usr/", "systemctl show", "df -Pk ", "test -e ",
+		"cat /proc/sys/net/", "grep -hE local_address", "ls -1 /run", "ls -1 /usr/", "systemctl show", "df -P",
+		"test -e ",
 	}
 	// askedOften are those that several checks need at about the same time.
 	askedOften = []string{"my_print_defaults ", "mariadbd --version", "mysqld --version"}

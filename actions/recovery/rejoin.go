@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
@@ -127,6 +128,31 @@ func stopped(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
+	m := w.nextStart()
+	if m == nil {
+		return nil
+	}
+	for _, n := range w.startable() {
+		if a := n.harmlessEnd(); a != nil {
+			m.Means = prose.Join(n.Name+" is down: "+a.Cause(), m.Means)
+		}
+	}
+	return m
+}
+
+// harmlessEnd returns why a node is down, if there is nothing to fix before its start.
+func (n *node) harmlessEnd() *actions.Attempt {
+	a := n.attempt
+	if a == nil && n.outage != nil {
+		a = actions.AttemptOf(n.Node, n.outage)
+	}
+	if a == nil || !a.Why.NeedsOnlyStart() {
+		return nil
+	}
+	return a
+}
+
+func (w *world) nextStart() *steps.Move {
 	if m := w.nextIST(); m != nil {
 		return m
 	}
@@ -405,6 +431,11 @@ func silent(w *world) *steps.Move {
 			n.Name+" is left out, and the cluster continues without it.")
 	}
 	for _, n := range w.inState(rejectsUs) {
+		if n.isUnaccepted() {
+			return refuse("rejected", n.Name+" is not accepted, so it was not queried",
+				"It may be off. The cluster keeps running.", []*node{n},
+				"If the node is yours, accept it in another shell, and press Enter: galeratop accept "+n.Address)
+		}
 		return refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
 			[]*node{n}, "Fix the reported error.", w.reach.loginAdvice())
 	}

@@ -87,7 +87,11 @@ func attemptRows(n *node, a *actions.Attempt) []model.Evidence {
 	if why.Failures > 1 {
 		text += ", " + strconv.Itoa(why.Failures) + " times in a row"
 	}
-	out := []model.Evidence{row(n.Name, "last start", text+": "+a.Cause())}
+	what := "last start"
+	if why.Cause == errorlog.CauseAwayTooLong { // its server ran all along
+		what = "rejoin"
+	}
+	out := []model.Evidence{row(n.Name, what, text+": "+a.Cause())}
 	if why.Line != "" {
 		line := model.LogQuote + why.Line
 		if !why.At.IsZero() {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
@@ -60,6 +61,8 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 		{"there was no group then", errorlog.CauseAlone, "db3", "", beforeTheGroup, starts},
 		{"it was told to bootstrap", errorlog.CauseNotLast, "db3", "", nil, starts},
 		{"the same start has just failed so", errorlog.CauseNotLast, "db3", "", madeHere, late},
+		{"it was away too long", errorlog.CauseAwayTooLong, "db3", "db1", nil, starts},
+		{"the cause is gone", errorlog.CauseGone, "db3", "", madeHere, starts},
 		{"our guard refused it", errorlog.CauseStartPre, "db3", "", byOurGuard, starts},
 		{"the site's own command refused it", errorlog.CauseStartPre, "db3", "", nil, asksMended},
 		{"killed while it waited", errorlog.CauseKilled, "db3", "", nil, starts},
@@ -78,6 +81,35 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 			c.change(w)
 		}
 		expect(t, c.name, w.next(), c.want)
+	}
+}
+
+func TestARememberedCauseHoldsUntilTheHostRefutesIt(t *testing.T) {
+	logged := model.Outage{Cause: errorlog.CausePort, Witness: "db3", Line: "Address already in use"}
+	struckAgain := logged
+	struckAgain.Refuted = logged.Cause
+	measured := model.Outage{Cause: errorlog.CauseSpace, Witness: "db3", File: "df of the data directory"}
+	for name, c := range map[string]struct {
+		remembered model.Outage
+		now        host.Cause
+		want       string
+	}{
+		"the port is still taken":     {logged, host.CausePort, errorlog.CausePort},
+		"the port is free":            {logged, errorlog.CauseGone, errorlog.CauseGone},
+		"it looked free at that time": {struckAgain, errorlog.CauseGone, errorlog.CausePort},
+		"the disk has room":           {measured, "", errorlog.CauseGone},
+	} {
+		w := oneStopped()
+		r := w.read(3, 900)
+		r.State.Failed.Value = host.Failure{Text: logged.Line, Cause: c.now}
+		r.State.Disk = host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 99 << 30}}
+		runner := actions.NewRunner(actions.Options{})
+		runner.RecordRefusal(w.node(3), service.Start, r, "")
+		own := runner.Attempts()["db3:3306"]
+		own.Why = c.remembered
+		if got := actions.LastAttempt(w.Snapshot, w.node(3), r, own).Why.Cause; got != c.want {
+			t.Errorf("%s: got the cause %q, want %q", name, got, c.want)
+		}
 	}
 }
 

@@ -73,6 +73,8 @@ func (c *hostCase) lastAttempt() *actions.Attempt {
 func (c *hostCase) cures(a *actions.Attempt) bool {
 	row, cause := c.subject.row, a.Why.Cause
 	switch {
+	case a.Why.NeedsOnlyStart():
+		return true
 	case a.Action == row.id:
 		return false // it has just been tried, with every precondition met
 	case a.Action == sst.Method, // the configured method has not been tried

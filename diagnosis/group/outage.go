@@ -167,6 +167,7 @@ func explainOutage(v *rule.View, n *model.Node, f *model.Finding) bool {
 	case judge.RefusesLogins(n, o):
 		f.Why = "It is still a member, and clients that are connected may still be served."
 		step.Add(f, step.Step{Text: "A restart would cut those clients."})
+	case o.NeedsOnlyStart():
 	case o.State != model.OutageEnded && o.State != model.OutageStarting && n.Pod == nil:
 		step.Add(f, step.Step{Text: "Fix that before the next start of " + n.Name + ": " +
 			"an unchanged one fails the same way, and may cost a full SST."})
@@ -215,8 +216,9 @@ func addOutages(v *rule.View, ids []string, f *model.Finding) (title string) {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "on its host", outageTitle(n, o)))
 		f.Evidence = append(f.Evidence, outageEvidence(v, n, o)...)
 		weight := 1
-		// These two call for a start, and which node goes first is for the recovery to say.
-		if o.Cause != model.CauseStopped && o.Cause != model.CauseAlone && o.State != model.OutageStarting {
+		// These call for a start, and which node goes first is for the recovery to say.
+		callsForStart := o.NeedsOnlyStart() || o.Cause == model.CauseStopped || o.Cause == model.CauseAlone
+		if !callsForStart && o.State != model.OutageStarting {
 			cure := cureOf(v, n, o)
 			cure.Text = "Before you start " + n.Name + ": " + cure.Text
 			step.Add(f, cure)

@@ -40,7 +40,7 @@ func Inform(v *rule.View, f *model.Finding) {
 // fresh returns a node's troubles that may have to do with what is wrong now, the latest first.
 func fresh(v *rule.View, n *model.Node, kind model.TroubleKind) []model.Trouble {
 	all := slices.DeleteFunc(v.Recent(kind), func(t model.Trouble) bool {
-		return t.Node != n.ID || v.At.Sub(t.At) > freshFor
+		return t.Node != n.ID || t.Over || v.At.Sub(t.At) > freshFor
 	})
 	slices.Reverse(all)
 	return all

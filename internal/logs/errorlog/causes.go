@@ -102,6 +102,8 @@ const (
 	CauseOwnKill  = "own-kill"
 	CauseStopped  = model.CauseStopped
 
+	CauseAwayTooLong  = model.CauseAwayTooLong
+	CauseGone         = model.CauseGone
 	CauseDonorLeft    = "donor-left"
 	CauseSSTEnded     = "sst-ended"
 	CauseSSTKilled    = "sst-killed"

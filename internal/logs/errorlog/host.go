@@ -21,6 +21,7 @@ type Host struct {
 	Total, Free int64
 	Unread      []string // what could not be read, and why
 	Tally       *Tally   // of the log's warnings and errors; nil if they were not counted. Set it before AddLog
+	Present     Present
 
 	events []Event // requests and troubles, those of other files included
 	runs   []*Run  // the last few

@@ -50,6 +50,7 @@ var messages = []message{
 	{words: "impossible to select State Transfer donor", read: func(*reader) {}, repeats: true},
 	{words: "'. Selected ", read: (*reader).requested},
 	{words: "State transfer to ", read: (*reader).sent},
+	{words: "cannot be performed on a running server", read: func(p *reader) { p.current().onlyIST = true }},
 	{words: "IST receiver addr using ", read: (*reader).offersAddress, repeats: true},
 	{words: "Will never receive state", read: (*reader).donorFailed},
 	{words: "Preparing the backup at", read: func(p *reader) { p.preparing = true }},
@@ -194,6 +195,7 @@ func (p *reader) sent() {
 		r := p.current()
 		r.lastDonor = cleanName(m[2])
 		r.heardFailure = r.heardFailure || r.lastDonor == r.Donor
+		r.refusedSST = r.onlyIST && strings.Contains(p.line.Text, "Operation canceled")
 	}
 	p.tell(Event{Kind: kind, Transfer: &Transfer{Joiner: party(m[3], m[4]), Donor: party(m[1], m[2])}})
 }
@@ -210,6 +212,9 @@ func (p *reader) donorFailed() {
 	r := p.current()
 	r.joining()
 	r.Donor = cmp.Or(r.Donor, r.lastDonor)
+	if r.refusedSST {
+		p.cause = CauseByID(CauseAwayTooLong)
+	}
 	if r.loopback.Text != "" {
 		r.Clues = withClue(r.Clues, Clue{r.loopback, CauseByID(causeLoopback)})
 	}

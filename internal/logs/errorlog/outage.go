@@ -34,6 +34,9 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	if o.State == model.OutageStuck && r.is("no-donor") && awaitsItsTurn(node, run, others, now) {
 		o.State, r = model.OutageRunning, Reason{}
 	}
+	if h.Running && witnessOf(r, node, h, others).refutation(r.Cause, r.Line) != "" {
+		o.State, r = model.OutageRunning, Reason{}
+	}
 	if o.State == model.OutageFailed || o.State == model.OutageRetrying {
 		o.Failures = max(h.failures(), 1)
 	}
@@ -49,7 +52,8 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	if h.Gone {
 		h.applyUnit(&o, node, r)
 	}
-	if o.State != model.OutageRunning && r.rank() != Root && !r.is(CauseStopped) {
+	hasRoot := r.rank() == Root && !o.NeedsOnlyStart()
+	if o.State != model.OutageRunning && !hasRoot && !r.is(CauseStopped) {
 		blameDisk(&o, o.Donor, others[o.Donor])
 		blameDisk(&o, node, h)
 	}
@@ -84,12 +88,20 @@ func (h *Host) eventsWith(node string, others map[string]*Host) map[string][]Eve
 
 // quote makes a reason the outage's.
 func (h *Host) quote(o *model.Outage, node string, r Reason, others map[string]*Host) {
-	witness := h
-	if other := others[r.Node]; other != nil && r.Node != node {
-		witness = other
-	}
+	witness := witnessOf(r, node, h, others)
 	o.Witness, o.File, o.At, o.Line = r.Node, cmp.Or(r.Line.File, witness.Log), r.Line.At, r.Line.Text
 	setCause(o, r.Cause)
+	if proof := witness.refutation(r.Cause, r.Line); proof != "" {
+		refute(o, proof)
+	}
+}
+
+// witnessOf returns the host whose log has a reason.
+func witnessOf(r Reason, node string, own *Host, others map[string]*Host) *Host {
+	if other := others[r.Node]; other != nil && r.Node != node {
+		return other
+	}
+	return own
 }
 
 // quoteFailedWrite quotes the error that has led to a vote: the vote's own line names neither table nor error.
@@ -124,7 +136,8 @@ func setCause(o *model.Outage, c *Cause) {
 func blameDisk(o *model.Outage, node string, h *Host) {
 	if h != nil && h.Full() {
 		setCause(o, CauseByID(CauseSpace))
-		o.Witness, o.File, o.At = node, "df of the data directory", time.Time{}
+		o.Refuted = ""
+		o.Witness, o.File, o.At = node, diskReading, time.Time{}
 		o.Line = phrase.Bytes(h.Free) + " free of " + phrase.Bytes(h.Total)
 	}
 }

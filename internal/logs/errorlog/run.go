@@ -25,6 +25,8 @@ type life struct {
 	saidAborting     bool
 	onlyRecovers     bool
 	scripted         bool // only an entrypoint has run
+	onlyIST          bool // it rejoins while it runs, and so has not asked for an SST
+	refusedSST       bool // its donor has canceled the transfer for that reason
 }
 
 // Bounds of a run's clues.
@@ -213,7 +215,7 @@ func (p *reader) loadingLibrary() {
 // synced alone is not enough: a node that bootstraps is Synced before it has opened its data or read all its options.
 func (p *reader) synced() {
 	r := p.current()
-	r.synced = true
+	r.synced, r.onlyIST, r.refusedSST = true, false, false
 	if r.End == Unended && (r.ready || !r.Whole) {
 		r.Joined, r.Clues = true, nil
 	}

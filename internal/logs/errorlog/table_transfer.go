@@ -199,6 +199,11 @@ var transferCauses = []Cause{
 		Traces: anywhere("Donor does not know my secret"),
 	},
 	{
+		ID: CauseAwayTooLong, Meaning: "it was away too long for an IST, and only needs a start",
+		Cure: "Nothing is broken: it needs an SST, which a running server cannot take, so it ended itself. " +
+			"A larger gcache.size on all nodes covers a longer absence.",
+	},
+	{
 		ID: CauseDonorLeft, Rank: Likely, Meaning: "its donor left during the transfer",
 		Cure:        "Find out from the donor's log why it left, then start the joiner again.",
 		Traces:      anywhere("is no longer in the group. State transfer cannot"),

@@ -15,9 +15,13 @@ func (h *Host) Troubles(node string, since time.Time) (all []model.Trouble) {
 		if cause != nil {
 			t.Meaning, t.Cure, t.Rivals = cause.Meaning, cause.Cure, cause.Rivals
 		}
-		if at.After(since) {
-			all = append(all, t)
+		if !at.After(since) {
+			return
 		}
+		if h.refutation(cause, Line{At: at, Text: line}) == hasRoom {
+			t.Meaning, t.Cure, t.Over = "its disk was full, and has room again", "Find out what filled it.", true
+		}
+		all = append(all, t)
 	}
 	for i, run := range h.runs[:max(len(h.runs)-1, 0)] {
 		// A server that is killed logs nothing, so only the next start is dated.
