@@ -52,7 +52,7 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 		a.Why = *o
 	case f.Text != "":
 		a.Why = model.Outage{Cause: string(f.Cause), Witness: a.name, File: r.State.Log.Value.Source, Line: f.Text}
-		if c := errorlog.CauseByID(a.Why.Cause); c != nil {
+		if c := errorlog.CauseByID(a.Why.Cause).For(f.Text); c != nil {
 			a.Why.Meaning, a.Why.Cure, a.Why.Effect, a.Why.Otherwise = c.Meaning, c.Cure, c.Effect, c.Otherwise
 		}
 	case !made:

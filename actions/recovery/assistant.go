@@ -113,10 +113,7 @@ func (a *Assistant) Next() *steps.Move {
 	if m.Kind == steps.Done {
 		a.lastTry = lastTry{}
 	}
-	if a.failed.again {
-		m = a.failed.apply(m)
-	}
-	return a.lastTry.explain(m)
+	return a.lastTry.explain(a.failed.apply(m))
 }
 
 // Answer records the answer to the move's question. Declarations must be typed exactly; the error says what is

@@ -40,7 +40,7 @@ func (w *world) blockedStart() *steps.Move {
 	}
 	n, cure := list[i], []string{"Correct that on the host. The error log or the journal says more."}
 	f := n.reading.StartFailure
-	if c := errorlog.CauseByID(string(f.Cause)); c != nil {
+	if c := errorlog.CauseByID(string(f.Cause)).For(f.Text); c != nil {
 		cure = append([]string{judge.Cure(w.Snapshot, n.ID, c.Effect, c.Cure, c.Otherwise)}, commandsFor(n, c.ID)...)
 	}
 	m := refuse("cannot-start", "Fix what keeps "+n.Name+" from starting",

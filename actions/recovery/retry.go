@@ -207,13 +207,9 @@ func (f failedStep) after(o steps.Order, result actions.Result) failedStep {
 	return failedStep{order: o, cause: result.Text, again: f.order == o && f.cause == result.Text}
 }
 
-// apply keeps a step that has failed from being offered as if nothing had happened. One failure may be chance.
+// apply refuses a step that has failed twice in the same way. One failure may be chance.
 func (f failedStep) apply(m *steps.Move) *steps.Move {
-	if m.Kind != steps.Act || *m.Order != f.order {
-		return m
-	}
-	if !f.again {
-		m.Means = prose.Join("The last try failed.", f.cause, m.Means)
+	if !f.again || m.Kind != steps.Act || *m.Order != f.order {
 		return m
 	}
 	return &steps.Move{

@@ -95,6 +95,6 @@ func TestAStepIsNotOfferedAThirdTimeWithTheSameError(t *testing.T) {
 	f, order := allCrashed(), steps.Order{Node: "db2:3306", Action: service.MarkAndBootstrap}
 	wrong := actions.Result{Stage: actions.Wrong, Text: "read-only file system"}
 	once := failedStep{}.after(order, wrong)
-	expect(t, "once", once.apply(f.next()), "full-crash act mark-bootstrap db2", wrong.Text)
+	expect(t, "once", once.apply(f.next()), "full-crash act mark-bootstrap db2")
 	expect(t, "twice", once.after(order, wrong).apply(f.next()), "full-crash refused: step-failed", wrong.Text)
 }
