@@ -44,18 +44,8 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 		a.Action, a.Ended, a.Why = own.Action, own.Ended, own.Why
 	}
 	a.ID = fmt.Sprint(a.logs, a.Ended.UnixNano())
-	// The snapshot has the donor's side too, but may be half a minute behind the reading.
-	o, f := s.OutageOf(n.ID), r.State.Failed.Value
-	switch made := a.Action != ""; {
-	case made && own.logs == a.logs && a.Why.Explained() && !a.isRefutedBy(o, f):
-	case tellsOfFailure(o, a.name) && (o.Explained() || f.Text == "") && !isOutdated(o, a.name, f):
-		a.Why = *o
-	case f.Text != "":
-		a.Why = model.Outage{Cause: string(f.Cause), Witness: a.name, File: r.State.Log.Value.Source, Line: f.Text}
-		if c := errorlog.CauseByID(a.Why.Cause).For(f.Text); c != nil {
-			a.Why.Meaning, a.Why.Cure, a.Why.Effect, a.Why.Otherwise = c.Meaning, c.Cure, c.Effect, c.Otherwise
-		}
-	case !made:
+	made := a.Action != ""
+	if !a.findCause(s.OutageOf(n.ID), r, made && own.logs == a.logs) && !made {
 		return nil
 	}
 	if !a.hasFullDisk(s, n, r) {
@@ -63,6 +53,28 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 	}
 	a.cure = judge.Cure(s, a.sufferer(s, n).ID, a.Why.Effect, a.Why.Cure, a.Why.Otherwise)
 	return a
+}
+
+// findCause sets Why from the best witness, and reports whether there is one. remembered says that no log has changed
+// since this console's own start. The snapshot has the donor's side too, but may be half a minute behind the reading.
+func (a *Attempt) findCause(o *model.Outage, r *Reading, remembered bool) bool {
+	f := r.State.Failed.Value
+	if remembered && a.Why.Explained() && !a.isRefutedBy(o, f) {
+		return true
+	}
+	snapshotTells := tellsOfFailure(o, a.name) && !isOutdated(o, a.name, f)
+	if snapshotTells && (o.Explained() || f.Text == "") {
+		a.Why = *o
+		return true
+	}
+	if f.Text == "" {
+		return false
+	}
+	a.Why = model.Outage{Cause: string(f.Cause), Witness: a.name, File: r.State.Log.Value.Source, Line: f.Text}
+	if c := errorlog.CauseByID(a.Why.Cause).For(f.Text); c != nil {
+		a.Why.Meaning, a.Why.Cure, a.Why.Effect, a.Why.Otherwise = c.Meaning, c.Cure, c.Effect, c.Otherwise
+	}
+	return true
 }
 
 // isRefutedBy reports whether the hosts show that a remembered cause is gone. They do not count if they showed the same

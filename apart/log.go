@@ -140,12 +140,8 @@ func (l *Log) apply(e *entry, name string) {
 		l.ZeroUUIDView = e.view
 	case kindReversed, kindConflict, kindOutvoted:
 		l.ExitLine, l.Reason = e.text, reasonOf[e.kind]
-		if e.kind == kindOutvoted {
-			l.outvotedAt = e.at
-		}
-	case kindFailedWrite:
-		l.failedWrites = append(l.failedWrites, failedWrite{e.at, e.tables})
 	}
+	l.trackVotes(e)
 }
 
 // reset starts over with data that is unrelated to the previous data.

@@ -75,8 +75,7 @@ type hostWatch struct {
 // It passes on what is known. The login ends with the server, since a stop may wait for all processes beside it.
 func (h *hostWatches) watch(n *model.Node) *hostWatch {
 	w := h.nodes[n.ID]
-	closed := n.Link == model.LinkDown && n.Failure != nil && n.Failure.Kind == model.FailRefused
-	if w != nil && (w.address != n.Address || closed) {
+	if w != nil && (w.address != n.Address || hasClosedPort(n)) {
 		w.stop()
 		delete(h.nodes, n.ID)
 		w = nil
@@ -107,6 +106,10 @@ func (h *hostWatches) watch(n *model.Node) *hostWatch {
 	})
 	h.nodes[n.ID] = w
 	return w
+}
+
+func hasClosedPort(n *model.Node) bool {
+	return n.Link == model.LinkDown && n.Failure != nil && n.Failure.Kind == model.FailRefused
 }
 
 // fill adds what the hosts last reported to a snapshot.

@@ -157,7 +157,12 @@ func sideMove() *steps.Move {
 			{Node: "db3", Variable: "says", Value: "Primary, Synced, seqno 48199"},
 		},
 		Sides: []steps.Side{
-			{Nodes: []string{"db1", "db2"}, Names: "db1 and db2", Preferred: model.KeptByMajority, History: history, Seqno: model.N(48210), Writes: model.R(41.5), Clients: model.N(64), OwnWrites: "the write-sets 48102 to 48210, 109 transactions and schema changes, since 2026-11-23 11:58:07"},
+			{
+				Nodes: []string{"db1", "db2"}, Names: "db1 and db2", Preferred: model.KeptByMajority, History: history,
+				Seqno: model.N(48210), Writes: model.R(41.5), Clients: model.N(64),
+				OwnWrites: "the write-sets 48102 to 48210, 109 transactions and schema changes, " +
+					"since 2026-11-23 11:58:07",
+			},
 			{Nodes: []string{"db3"}, Names: "db3", History: history, Seqno: model.N(48199), Clients: model.N(31), OwnWrites: "the write-sets 48102 to 48199, 98 transactions and schema changes, since 2026-11-23 11:58:07"},
 		},
 		Means: "Every side takes writes that the others never see. Galera does not merge them again, not even when the network is whole. " +

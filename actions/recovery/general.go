@@ -142,12 +142,7 @@ func healthy(w *world) *steps.Move {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
 	}
-	if len(w.ArbitratorHosts) > w.Arbitrators {
-		m.Will = slices.Insert(m.Will, 0, "The arbitrator is missing. Start it now.")
-		m.ByHand = onArbitrators(w.ArbitratorHosts, "systemctl start garb", "without it, the next crash may stop all writes")
-	} else if w.Choices.OthersStopped {
-		m.Will = append(m.Will, "If you have stopped an arbitrator, start it on its host: systemctl start garb")
-	}
+	w.recallArbitrator(m)
 	switch {
 	case len(left) == 0 && len(m.ByHand) > 0:
 		m.Code, m.Title = "no-arbitrator", "The cluster is up, without its arbitrator. "+m.Title
@@ -178,6 +173,16 @@ func healthy(w *world) *steps.Move {
 	}
 	m.Means = strings.Join(means, " ")
 	return m
+}
+
+func (w *world) recallArbitrator(m *steps.Move) {
+	if len(w.ArbitratorHosts) > w.Arbitrators {
+		m.Will = slices.Insert(m.Will, 0, "The arbitrator is missing. Start it now.")
+		m.ByHand = onArbitrators(w.ArbitratorHosts, "systemctl start garb",
+			"without it, the next crash may stop all writes")
+	} else if w.Choices.OthersStopped {
+		m.Will = append(m.Will, "If you have stopped an arbitrator, start it on its host: systemctl start garb")
+	}
 }
 
 // ifItReturns says what becomes of a node that was left out.

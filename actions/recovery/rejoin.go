@@ -430,14 +430,16 @@ func silent(w *world) *steps.Move {
 			prose.Join("The cluster runs without "+n.Name, "It is unknown whether its server runs", n.hostError()),
 			n.Name+" is left out, and the cluster continues without it.")
 	}
-	for _, n := range w.inState(rejectsUs) {
-		if n.isUnaccepted() {
-			return refuse("rejected", n.Name+" is not accepted, so it was not queried",
-				"It may be off. The cluster keeps running.", []*node{n},
-				"If the node is yours, accept it in another shell, and press Enter: galeratop accept "+n.Address)
-		}
-		return refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
-			[]*node{n}, "Fix the reported error.", w.reach.loginAdvice())
+	rejecting := w.inState(rejectsUs)
+	if len(rejecting) == 0 {
+		return nil
 	}
-	return nil
+	n := rejecting[0]
+	if n.isUnaccepted() {
+		return refuse("rejected", n.Name+" is not accepted, so it was not queried",
+			"It may be off. The cluster keeps running.", []*node{n},
+			"If the node is yours, accept it in another shell, and press Enter: galeratop accept "+n.Address)
+	}
+	return refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
+		[]*node{n}, "Fix the reported error.", w.reach.loginAdvice())
 }

@@ -44,9 +44,10 @@ func (t fixture) giveUp(nodes ...int) {
 	t.Snapshot.Partings = []model.Parting{{Known: model.PartingDeclared, Sides: []model.PartedSide{kept, lost}}}
 }
 
-func (t fixture) outvote(i int, line string) {
-	t.status(i, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5")
-	t.node(i).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: line}
+// outvote expels db3.
+func (t fixture) outvote(line string) {
+	t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5")
+	t.node(3).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: line}
 }
 
 func TestAnSSTIsForcedUnlessTheClusterHasAllWriteSetsOfTheNode(t *testing.T) {
@@ -193,11 +194,11 @@ func TestANodeThatMayHaveBeenRightIsNotGivenUpUnasked(t *testing.T) {
 		appliedAlone: "contested ask side: outvoted", failedToApply: "apart act force-sst-copy db3",
 	} {
 		w := oneStopped()
-		w.outvote(3, line)
+		w.outvote(line)
 		expect(t, line, w.next(), want)
 	}
 	w := allCrashed()
-	w.outvote(3, appliedAlone)
+	w.outvote(appliedAlone)
 	w.giveUp(1, 2)
 	expect(t, "it is kept", w.next(), "full-crash act mark-bootstrap db3")
 }

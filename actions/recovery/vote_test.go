@@ -34,7 +34,7 @@ func TestSurvivorsAreComparedBeforeADonorIsChosen(t *testing.T) {
 		"": "contested watch: comparing-rows", verify.Equal: rebuild, verify.NotCompared: rebuild,
 	} {
 		w := oneStopped()
-		w.outvote(3, failedToApply)
+		w.outvote(failedToApply)
 		w.voted(verdict, "shop.pages")
 		expect(t, string(verdict), w.next(), want)
 	}
@@ -43,7 +43,7 @@ func TestSurvivorsAreComparedBeforeADonorIsChosen(t *testing.T) {
 func TestSurvivorsThatDifferAreNotOneSide(t *testing.T) {
 	for _, line := range []string{appliedAlone, failedToApply} {
 		w := oneStopped()
-		w.outvote(3, line)
+		w.outvote(line)
 		w.voted(verify.Different, "shop.pages")
 		w.flaw(1, model.FlawUnequal)
 		w.flaw(2, model.FlawUnequal)

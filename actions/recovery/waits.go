@@ -90,7 +90,8 @@ func (n *node) mayServe(anyPrimary bool) bool {
 	case o != nil && o.Ready, judge.IsMember(n.Node) && !transfers(n.reading):
 		return true
 	}
-	shownOut := server.Starting || server.Loops || n.stopping() || loggedLast(n.reading, host.OutsideLine, host.PrimaryLine)
+	loggedOut := loggedLast(n.reading, host.OutsideLine, host.PrimaryLine)
+	shownOut := server.Starting || server.Loops || n.stopping() || loggedOut
 	return !anyPrimary && !shownOut
 }
 
@@ -99,7 +100,10 @@ func (n *node) mayServe(anyPrimary bool) bool {
 func whyNoReunion(waiting members) string {
 	var saved members
 	for _, n := range waiting {
-		if n.state != unresponsive || !n.reading.State.Gvwstate.Known() || loggedLast(n.reading, host.PrimaryLine, groupLine) {
+		if n.state != unresponsive || !n.reading.State.Gvwstate.Known() {
+			return ""
+		}
+		if loggedLast(n.reading, host.PrimaryLine, groupLine) {
 			return ""
 		}
 		if n.reading.State.Gvwstate.Value != nil { // a server without it gives up by itself

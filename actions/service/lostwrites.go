@@ -164,7 +164,7 @@ func firstWrite(side *sides.Side) string {
 // chosen the other side after all, or a gcache that could not be read before has no writes of its own.
 func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost model.LostWrites, kind loss.Kind) error {
 	runner, failures := w.run.Runner, []error(nil)
-	for _, old := range w.Snapshot.LostWrites {
+	for _, old := range w.LostWrites {
 		kept := old.First != "" && !old.Incomplete && old.First == firstWrite(saved.Kept)
 		none := old.ID == lost.ID && lost.Transactions == 0 && !lost.Incomplete && old.Incomplete
 		if kept || none {

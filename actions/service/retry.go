@@ -69,6 +69,11 @@ func (c *hostCase) lastAttempt() *actions.Attempt {
 	return actions.LastAttempt(c.Snapshot, c.node, c.reading(), c.subject.order.Attempts[c.node.ID])
 }
 
+func failedWhileJoining(a *actions.Attempt) bool {
+	known := errorlog.CauseByID(a.Why.Cause)
+	return a.Why.Donor != "" || a.Elsewhere() || (known != nil && known.Side == errorlog.AnyMember)
+}
+
 // cures reports whether this operation, or what has happened since, does away with the cause of a failed start.
 func (c *hostCase) cures(a *actions.Attempt) bool {
 	row, cause := c.subject.row, a.Why.Cause
@@ -83,9 +88,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 	case isRefusedByOurGuard(a), lacksSystemSchema(a):
 		return true // the plan asks the same judge, or prepares the directory
 	case row.does.Elects():
-		known := errorlog.CauseByID(cause)
-		whileJoining := a.Why.Donor != "" || a.Elsewhere() || known != nil && known.Side == errorlog.AnyMember
-		return whileJoining || slices.Contains(groupCauses, cause)
+		return failedWhileJoining(a) || slices.Contains(groupCauses, cause)
 	case slices.Contains(foundNobody, cause):
 		return !c.primarySince(a.Why.At)
 	case a.Elsewhere():

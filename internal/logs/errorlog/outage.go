@@ -52,12 +52,17 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	if h.Gone {
 		h.applyUnit(&o, node, r)
 	}
-	hasRoot := r.rank() == Root && !o.NeedsOnlyStart()
-	if o.State != model.OutageRunning && !hasRoot && !r.is(CauseStopped) {
+	if mayBeTheDisk(&o, r) {
 		blameDisk(&o, o.Donor, others[o.Donor])
 		blameDisk(&o, node, h)
 	}
 	return o
+}
+
+// mayBeTheDisk reports whether a full disk would be a better explanation than the logs have.
+func mayBeTheDisk(o *model.Outage, r Reason) bool {
+	hasRoot := r.rank() == Root && !o.NeedsOnlyStart()
+	return o.State != model.OutageRunning && !hasRoot && !r.is(CauseStopped)
 }
 
 // serves reports whether a run has joined, and is not shutting down. r may be nil.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -27,14 +28,15 @@ func (p *Plan) isComplete() bool {
 }
 
 // markRestored returns the statements that end the warning, to follow the check that all pieces are restored.
-func (s *script) markRestored() (statements string) {
+func (s *script) markRestored() string {
 	if !s.isComplete() {
 		return ""
 	}
+	var statements strings.Builder
 	for _, id := range s.Losses {
-		statements += fmt.Sprintf(";\n  INSERT IGNORE INTO %s VALUES (%s)", s.ledger, quote.Literal(restoredMark+id))
+		fmt.Fprintf(&statements, ";\n  INSERT IGNORE INTO %s VALUES (%s)", s.ledger, quote.Literal(restoredMark+id))
 	}
-	return statements
+	return statements.String()
 }
 
 // Tracker finds out what has become of a cluster's lost writes. It changes only its Store.
@@ -77,7 +79,7 @@ func readMarks(ctx context.Context, session *ask.Session) (marks []string, err e
 		return nil, err
 	}
 	for _, schema := range schemas {
-		read := "SELECT id FROM " + quote.Name(schema, ledgerTable) + " WHERE id LIKE '" + restoredMark + "%'"
+		read := "SELECT id FROM " + quote.Name(schema, ledgerTable) + " WHERE id LIKE " + quote.Literal(restoredMark+"%")
 		if err := session.Rows(ctx, read, most, func(r ask.Row) { marks = append(marks, r.Raw(0)) }); err != nil {
 			return marks, err
 		}
