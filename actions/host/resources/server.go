@@ -119,11 +119,20 @@ func (r *Reader) findProcess(ctx context.Context, server Server) (process, Gap) 
 			all[i].started = numberAt(stat, statStarted)
 		}
 	}
-	all = slices.DeleteFunc(all, func(p process) bool { return !p.started.Known })
+	// A run that only prints the options, such as our own, works in the data directory too.
+	isPassing := func(p process) bool {
+		return p.age(uptime(stats).V) < min(time.Minute.Seconds(), float64(server.Uptime.V)/2)
+	}
+	all = slices.DeleteFunc(all, func(p process) bool { return !p.started.Known || (len(names) > 1 && isPassing(p)) })
 	if len(all) == 0 {
 		return process{}, NoProcess
 	}
 	return r.choose(ctx, all, server, uptime(stats).V)
+}
+
+// age is in seconds.
+func (p process) age(sinceBoot float64) float64 {
+	return sinceBoot - float64(p.started.V)/ticksPerSecond
 }
 
 // choose picks the node's process. A server works in its data directory, but the path may be hidden, a symbolic link, or the
@@ -141,8 +150,7 @@ func (r *Reader) choose(ctx context.Context, all []process, server Server, since
 	// A server with a root of its own sees only the end of the path.
 	inDataDir := func(p process) bool { return strings.HasSuffix(dirs[p.pid], path.Clean(server.DataDir)) }
 	startedThen := func(p process) bool {
-		age := sinceBoot - float64(p.started.V)/ticksPerSecond
-		return server.Uptime.Known && math.Abs(age-float64(server.Uptime.V)) <= startTolerance.Seconds()
+		return server.Uptime.Known && math.Abs(p.age(sinceBoot)-float64(server.Uptime.V)) <= startTolerance.Seconds()
 	}
 	toldBySudo := func(p process) bool {
 		if dirs[p.pid] == "" {
