@@ -156,7 +156,7 @@ var containerSigns = []sign{
 
 // deniedSigns are what sudo, polkit and kernels print when they refuse.
 var deniedSigns = []sign{
-	{text: "a password is required", hint: "allow it with NOPASSWD in sudoers, or use --ssh at a terminal"},
+	{text: "a password is required", hint: "allow it in sudoers with NOPASSWD, or use --ssh at a terminal"},
 	{text: "is not in the sudoers file"},
 	{text: "may not run sudo"},
 	{text: "is not allowed to execute", hint: "allow exactly this command in sudoers"},

@@ -26,6 +26,8 @@ type Server struct {
 	Loops bool `json:"loops,omitempty"`
 	// Starting means that systemd is starting it, and that it is not ready yet. It may not have a process.
 	Starting bool `json:"starting,omitempty"`
+	// Awaited means that it is Starting, and has no process yet.
+	Awaited bool `json:"-"`
 	// Recovering means that the process only recovers the position, as the unit has it do before a start.
 	Recovering bool `json:"recovering,omitempty"`
 	// Holder is who has locked the data directory; zero if nobody has.

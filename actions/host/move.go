@@ -93,7 +93,7 @@ func (c *Change) applyMove(r *reader, rename Command) error {
 		// mv goes on after an entry that cannot be renamed, such as a schema on a disk of its own.
 		left, _ := r.listDir(c.dir)
 		left = slices.DeleteFunc(left, func(name string) bool { return !slices.Contains(c.move.renamed, name) })
-		if kindOf(err) != Failed || len(left) == 0 {
+		if kindOf(err) != Failed || len(left) == 0 || slices.Contains(left, grastateFile) {
 			return err
 		}
 		if _, err := r.transport.Run(r.ctx, r.host, c.copyEntries(to, left)); err != nil {

@@ -102,11 +102,19 @@ func TestAnInterruptedMoveIsFinishedInTheSamePlace(t *testing.T) {
 
 func TestWhatCannotBeRenamedIsCopied(t *testing.T) {
 	d := newMovableDisk(t)
-	kept, err := d.move(aStamp, func([]string, func()) (int, error) { return 1, nil })
+	kept, err := d.move(aStamp, func(argv []string, _ func()) (int, error) {
+		return 1, exec.CommandContext(t.Context(), "mv", argv[1:5]...).Run() // only grastate.dat
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	d.wantAllIn(kept)
+}
+
+func TestAMoveFailsIfThePositionStays(t *testing.T) {
+	if _, err := newMovableDisk(t).move(aStamp, func([]string, func()) (int, error) { return 1, nil }); err == nil {
+		t.Error("the next start would take the data for whole")
+	}
 }
 
 func TestAMoveNeverAddsToACopyOfOtherData(t *testing.T) {

@@ -140,7 +140,7 @@ func (s *Service) Complete(state *State) {
 	server := &state.Server.Value
 	server.Starting = true
 	if !server.Running {
-		server.Running, server.PID = true, "1 (systemd, about to start it)"
+		server.Running, server.Awaited, server.PID = true, true, "1 (systemd, about to start it)"
 	}
 }
 

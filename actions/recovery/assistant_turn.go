@@ -31,7 +31,9 @@ func (t lastTry) explain(m *steps.Move) *steps.Move {
 func (t lastTry) reason() string {
 	const head, tail = 40, 200
 	text := []rune(t.result.Text)
-	wentWrong := func(p actions.Progress) bool { return p.Stage > actions.Done && p.Text != "" }
+	wentWrong := func(p actions.Progress) bool {
+		return p.Text != "" && slices.Contains([]actions.Stage{actions.NotYet, actions.Stopped, actions.Wrong}, p.Stage)
+	}
 	if i := slices.IndexFunc(t.result.Steps, wentWrong); i >= 0 {
 		text = []rune(t.result.Steps[i].Text)
 	}

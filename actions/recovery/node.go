@@ -145,7 +145,8 @@ func (n *node) addEvidence(e *Evidence, s *model.Snapshot) {
 		return
 	}
 	n.attempt = actions.LastAttempt(s, n.Node, n.reading, e.Attempts[n.ID])
-	if n.state != isStopped {
+	// Between two tries of systemd, the log is that of a process that has ended.
+	if server := &n.reading.State.Server.Value; n.state != isStopped && !server.Awaited && !server.Recovering {
 		asks, _ := asksForRestart(n.reading.State.Log.Value.Lines)
 		n.needsRestart = asks || e.gaveUp[n.ID] == n.reading.State
 	}

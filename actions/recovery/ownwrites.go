@@ -19,8 +19,8 @@ const (
 	ownWritesTime = 2 * time.Minute
 	// Sides that still write are counted again after recountPause, and recountFactor times as long as the last count
 	// took: large gcaches must not keep the hosts busy.
-	recountPause  = 3 * time.Second
-	recountFactor = 20
+	recountPause  = 2 * time.Second
+	recountFactor = 4
 )
 
 // ownWrites is what the gcaches say of the sides of one conflict.

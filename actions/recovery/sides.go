@@ -111,7 +111,8 @@ func (w *world) askSide(c *conflict) *steps.Move {
 // which even the smallest screen shows.
 func (w *world) nameDecider(m *steps.Move) {
 	n := w.find(m.Node)
-	if n == nil || !n.fate.GivenUp || w.Choices.Keep != "" {
+	decidedHere := w.Choices.Keep != ""
+	if n == nil || !n.fate.GivenUp || decidedHere {
 		return
 	}
 	var newest notes.Note

@@ -276,7 +276,12 @@ func stateKnown(c *hostCase) actions.Check {
 
 func stateAbsent(c *hostCase) actions.Check {
 	state := &c.state().Grastate
-	return actions.Require(state.Known() && state.Value == nil, "its grastate.dat is gone", orNone(describeGrastate(c.state()))).RefusedAs("grastate-present")
+	found := orNone(state.Unknown)
+	if state.Value != nil {
+		found = c.node.Name + " still has a grastate.dat"
+	}
+	gone := state.Known() && state.Value == nil
+	return actions.Require(gone, "its grastate.dat is gone", found).RefusedAs("grastate-present")
 }
 
 func stateMoved(c *hostCase) (actions.Stage, string) {

@@ -164,7 +164,9 @@ func lifting(op host.Operation) func(context.Context, *hostWork) error {
 // more than this one.
 func mayLift(c *hostCase) actions.Check {
 	const text = "no hold protects its data"
-	expectsIST := c.task == 0 && c.mayFallBack() // its copy is only a precaution, and later the hold is this plan's own
+	// The copy before an IST is only a precaution, and no consent to lift somebody's hold.
+	isOthersHold := c.task == 0 // after the first task it is this plan's own
+	expectsIST := isOthersHold && c.mayFallBack()
 	if c.state().Hold == "" || (c.subject.row.copies && !expectsIST) {
 		return actions.Require(true, text, "none that is needed")
 	}

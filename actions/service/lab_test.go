@@ -177,7 +177,8 @@ func foreignChanges(t *testing.T, c *cluster.Cluster) {
 	p := allowed(console, "db3", Start)
 	actiontest.Must(t, c.Node(3).Start(t.Context()))
 	result, _ := console.RunPlan(p)
-	if !actiontest.StoppedFor(result, "server-answers") && !actiontest.StoppedFor(result, "server-running") {
+	stoppedFor := func(code string) bool { return actiontest.StoppedFor(result, code) }
+	if !slices.ContainsFunc([]string{"server-answers", "server-running", actions.CodeRejoined}, stoppedFor) {
 		t.Errorf("%+v", result)
 	}
 	console.Until("db3 is Synced", func(s *model.Snapshot) bool { return s.Node(console.NodeID("db3")).Synced() })

@@ -165,9 +165,9 @@ func firstWrite(side *sides.Side) string {
 func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost model.LostWrites, kind loss.Kind) error {
 	runner, failures := w.run.Runner, []error(nil)
 	for _, old := range w.LostWrites {
-		kept := old.First != "" && !old.Incomplete && old.First == firstWrite(saved.Kept)
-		none := old.ID == lost.ID && lost.Transactions == 0 && !lost.Incomplete && old.Incomplete
-		if kept || none {
+		isOnKeptSide := old.First != "" && !old.Incomplete && old.First == firstWrite(saved.Kept)
+		provedEmpty := old.ID == lost.ID && lost.Transactions == 0 && !lost.Incomplete && old.Incomplete
+		if isOnKeptSide || provedEmpty {
 			failures = append(failures, runner.EndLoss(ctx, old, model.LossKept))
 		}
 	}

@@ -246,7 +246,8 @@ func runOperation(op host.Operation) func(context.Context, *hostWork) error {
 			return err
 		}
 		service := w.reading().Service
-		if w.started = w.started || op == host.Start; !w.started && op != host.Hold && op != host.Lift {
+		w.started = w.started || op == host.Start
+		if canHurt := op != host.Hold && op != host.Lift; canHurt && !w.started {
 			service = service.Rechecking(w.recheck)
 		}
 		done, err := service.Do(ctx, w.hosts.Transport, w.host, op, w.facts, w.report)

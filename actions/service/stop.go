@@ -46,7 +46,7 @@ func stop(ctx context.Context, w *hostWork) error {
 		return nil
 	}
 	if err = runOperation(host.Kill)(ctx, w); errors.As(err, new(rejoinedError)) {
-		return nil
+		return nil // the kill was not sent, and the stop is awaited as above
 	}
 	return err
 }

@@ -287,7 +287,7 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	c := cluster.Start(t, 3)
 	one, three := c.Node(1), c.Node(3)
 	scene.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)",
-		"INSERT INTO votes.t VALUES (1, 1), (2, 2)")
+		"INSERT INTO votes.t VALUES (1, 1), (2, 2)", "GRANT SELECT ON votes.* TO ops") // to compare the survivors
 	scene.Exec(t, three, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM votes.t",
 		"SET SESSION wsrep_on = OFF", "DELETE FROM votes.t WHERE i = 2")
 	scene.Exec(t, one, "UPDATE votes.t SET v = 3 WHERE i = 2")

@@ -75,6 +75,9 @@ func lostVote(f *Facts, all Members) *Conflict {
 		c.Title = "Which side do you keep? " + out.names() + " lost a vote, and the rows of " + group.names() +
 			" differ too"
 		c.Means = "The nodes that won the vote have only met the same error. None of them is known to be right."
+		if first := c.Sides[0][0].Unequal; first != nil {
+			c.Title += ", in " + first.Proof
+		}
 	}
 	c.Sides, c.Lost = append(c.Sides, out), "the writes since the vote, and the rows that only that side has"
 	return c
