@@ -85,7 +85,8 @@ func watch(t *testing.T, c *cluster.Cluster) (await func(*testing.T, string, fun
 				if n.Name != name {
 					continue
 				}
-				if last = n.HostUsage(); last.Span > 0 && ok(last) {
+				isUnwatched := n.Host == nil && !n.Up()
+				if last = n.HostUsage(); (last.Span > 0 || isUnwatched) && ok(last) {
 					return last
 				}
 			}
