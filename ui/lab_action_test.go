@@ -137,7 +137,7 @@ func forcesSST(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press(":", "force-sst-copy db3", "Enter").
 		shows("Copy the data of db3 and let it rejoin by SST", "all data is replaced", "Type galera_lab")
 	s.Press("db3", "Enter").shows(`"db3" is not "galera_lab`, "nothing was run")
-	s.confirm().showsWithin(time.Minute, "Finished", "4 done", "it rejoined by SST").Press("Esc")
+	s.confirm().showsWithin(time.Minute, "Finished", "3 done", "it rejoined by SST").Press("Esc")
 	s.wants(c.Node(3).Transfer(), "SST")
 	if kept, err := filepath.Glob(c.Node(3).DataDir + ".galeratop-*/back/t.ibd"); err != nil || len(kept) != 1 {
 		t.Errorf("the copy of its data: %v, %v", kept, err)
