@@ -162,6 +162,7 @@ func editsStayPending(t *testing.T, start startProxySQL) {
 	p.Admin(t, "UPDATE mysql_servers SET weight = 1000, comment = 'it''s new' WHERE hostname = 'db3'")
 	before := p.Rows("mysql_servers")
 	change(t, c, balancer.Cut, db2)
+	p.Check() // the monitor reacts to a LOAD by rewriting the servers, and may undo one that comes meanwhile
 	change(t, c, balancer.Return, db2)
 	p.Check()
 	wantPools(t, c, usualWriters, usualReaders)
