@@ -219,14 +219,14 @@ func TestTheNodesServerIsToldFromOthers(t *testing.T) {
 		files      kernel
 		sudo, want string // the pid that works in the data directory, as sudo tells; the one that is found
 	}{
-		"by its directory":             {files: kernel{"/proc/7/cwd": elsewhere, "/proc/9/cwd": "/jail" + data}, want: "9"},
-		"by its start":                 {files: kernel{"/proc/9/stat": stat(0, 0, 9000)}, want: "7"},
-		"in containers":                {files: kernel{"/proc/7/cwd": data, "/proc/9/cwd": data, "/proc/7/stat": stat(0, 0, 9000)}, want: "9"},
-		"beside our own run of --help": {files: kernel{"/proc/9/cwd": data, "/proc/9/stat": stat(0, 0, 99_900)}, want: "7"},
-		"through sudo":                 {sudo: "9", want: "9"},
-		"behind a link":                {files: kernel{"/proc/7/cwd": elsewhere, "/proc/9/cwd": "/srv/db"}, want: "9"},
-		"not at all":                   {},
-		"only another runs":            {files: kernel{"/proc/7/comm": "", "/proc/9/cwd": elsewhere, "/proc/9/stat": stat(0, 0, 9000)}},
+		"by its directory":  {files: kernel{"/proc/7/cwd": elsewhere, "/proc/9/cwd": "/jail" + data}, want: "9"},
+		"by its start":      {files: kernel{"/proc/9/stat": stat(0, 0, 9000)}, want: "7"},
+		"in containers":     {files: kernel{"/proc/7/cwd": data, "/proc/9/cwd": data, "/proc/7/stat": stat(0, 0, 9000)}, want: "9"},
+		"beside --help":     {files: kernel{"/proc/9/cwd": data, "/proc/9/stat": stat(0, 0, 99_900)}, want: "7"},
+		"through sudo":      {sudo: "9", want: "9"},
+		"behind a link":     {files: kernel{"/proc/7/cwd": elsewhere, "/proc/9/cwd": "/srv/db"}, want: "9"},
+		"not at all":        {},
+		"only another runs": {files: kernel{"/proc/7/comm": "", "/proc/9/cwd": elsewhere, "/proc/9/stat": stat(0, 0, 9000)}},
 	} {
 		k := plainHost()
 		k["/proc/9/comm"], k["/proc/9/stat"] = "mysqld", stat(0, 0, 510)
