@@ -13,7 +13,6 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // sideVariables are those that the line of a side sums up.
@@ -52,10 +51,6 @@ func bootstrappedAlone(w *world) *steps.Move {
 	f := w.finding("founded-alone", n.ID)
 	inSides := func(e model.Evidence) bool { return slices.Contains(sideVariables, e.Variable) }
 	m.Found = append(slices.DeleteFunc(slices.Clone(f.Evidence), inSides), m.Found...)
-	if n.reading != nil && n.reading.State != nil && n.reading.State.EmptyAddresses != nil {
-		places := phrase.And(n.reading.State.EmptyAddresses)
-		m.Found = append(m.Found, row(n.Name, "empty address", places+"; it should be "+w.memberList()))
-	}
 	m.Means = prose.Join(f.Title, m.Means)
 	if i := slices.Index(m.Question.Nodes, n.ID); i >= 0 && w.Choices.namedFounder == n.ID {
 		others := names(w.where(func(o *node) bool { return o != n }))
