@@ -22,7 +22,9 @@ func (r *reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk
 	}
 	now := &h.Present
 	now.DataDir = dir.Value.Path
-	now.Room = h.LoggedNoRoom() && disk.Known() && !disk.Value.Full() && !r.lacksInodes(now.DataDir)
+	if hasSpace := disk.Known() && !disk.Value.Full(); hasSpace && h.LoggedNoRoom() {
+		now.Room = !r.lacksInodes(now.DataDir)
+	}
 	if !h.Gone || r.transport.InContainer() { // a stopped container has neither its ports nor its options
 		return
 	}

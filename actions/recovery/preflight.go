@@ -55,7 +55,8 @@ func refuseStart(n *node, verdict actions.Check) *steps.Move {
 // locateEmptyAddress adds to the refusal of a start which line makes the node bootstrap, and what belongs there.
 func (w *world) locateEmptyAddress(m *steps.Move) {
 	n := w.find(m.Node)
-	if m.Code != service.CodeWouldBootstrap || n == nil || n.reading == nil || n.reading.State == nil {
+	wasRead := n != nil && n.reading != nil && n.reading.State != nil
+	if m.Code != service.CodeWouldBootstrap || !wasRead {
 		return
 	}
 	line := "wsrep_cluster_address=" + w.memberList()

@@ -54,7 +54,8 @@ func (v *afterVote) covers(nodes []*node) bool {
 func (w *world) survivors() members {
 	all := w.where(func(n *node) bool {
 		rebuilt := n.log != nil && n.log.Copied.After(w.vote.At)
-		return !n.dead && !n.wasOutvoted() && !n.chosenAgainst && n.state != isJoining && !rebuilt
+		isOut := n.dead || n.wasOutvoted() || n.chosenAgainst
+		return !isOut && n.state != isJoining && !rebuilt
 	})
 	if w.vote.At.IsZero() || len(all) < 2 {
 		return nil
@@ -125,7 +126,8 @@ func (a *Assistant) compareSurvivors(ctx context.Context) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	e, last := a.evidence(), a.vote.compared
-	if running := last.nodes != nil && last.verdict == ""; running || e.vote.At.IsZero() {
+	running := last.nodes != nil && last.verdict == ""
+	if running || e.vote.At.IsZero() {
 		return
 	}
 	nodes := newWorld(e).toCompare()

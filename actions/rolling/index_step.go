@@ -78,7 +78,8 @@ func (a *Assistant) forecast(
 	a.mutex.Unlock()
 	repeats := (&alter.AtOnce{Change: o.IndexChange, Copies: all}).Repeats()
 	stillHolds := earlier != nil && !earlier.Obstructed() && earlier.Repeats() == repeats
-	if (!wanted && !repeats) || stillHolds || all.Known().Verdict != actions.Met {
+	needed := wanted || repeats
+	if !needed || stillHolds || all.Known().Verdict != actions.Met {
 		return earlier
 	}
 	return alter.Forecast(ctx, a.Runner, o.IndexChange, all)

@@ -166,7 +166,8 @@ func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost mo
 	runner, failures := w.run.Runner, []error(nil)
 	for _, old := range w.LostWrites {
 		isOnKeptSide := old.First != "" && !old.Incomplete && old.First == firstWrite(saved.Kept)
-		provedEmpty := old.ID == lost.ID && lost.Transactions == 0 && !lost.Incomplete && old.Incomplete
+		readAtLast := old.ID == lost.ID && old.Incomplete && !lost.Incomplete
+		provedEmpty := readAtLast && lost.Transactions == 0
 		if isOnKeptSide || provedEmpty {
 			failures = append(failures, runner.EndLoss(ctx, old, model.LossKept))
 		}

@@ -44,7 +44,9 @@ func (w *hostWork) recheck(ctx context.Context) error {
 func (w *hostWork) hasJoinedByLog(ctx context.Context) bool {
 	const fresh = time.Second
 	before := w.subject.initial.State
-	if w.node.Up() || !before.Server.Value.Running || before.Server.Value.Loops || before.Server.Value.Frozen {
+	server := &before.Server.Value
+	mayJoin := server.Running && !server.Loops && !server.Frozen
+	if w.node.Up() || !mayJoin {
 		return false
 	}
 	if w.run.Runner.Options.Clock().Sub(w.reading().At) > fresh {
