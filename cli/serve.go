@@ -54,7 +54,7 @@ func (a *app) serve() *cobra.Command {
 	fs.BoolVar(&o.Donors, "available-when-donor", false, "pass donors and desynced nodes")
 	fs.BoolVar(&o.ReadOnly, "available-when-readonly", true, "pass nodes with read_only; =false fails them")
 	fs.DurationVar(&o.MaxLag, "max-lag", judge.MaxLag, "fail a node that is further behind the others; 0 for no limit")
-	fs.BoolVar(&o.RequireMajority, "require-majority", false, "fail a Primary Component that the unreachable members outweigh")
+	fs.BoolVar(&o.RequireMajority, "require-majority", false, "also count unreachable members that were seen to leave")
 	fs.StringVar(&o.DisableFile, "disable-file", judge.DisableFile,
 		"fail a node while this file exists with .NAME appended")
 	return c

@@ -87,8 +87,8 @@ func admitThroughServe(survivors, lost []*node) []steps.ManualCommand {
 		touch = append(touch, judge.DisableFile+"."+n.Name)
 	}
 	return []steps.ManualCommand{{
-		Node: names(survivors), Line: host.Line(touch),
-		Why: "as root, if galeratop serve runs there, and wherever it has --require-majority: it admits no clients " +
+		Node: "the hosts of serve", Line: host.Line(touch),
+		Why: "as root, if galeratop serve is your health check: it admits no clients " +
 			"until these files say that the majority is gone. Remove them when those nodes are back or replaced",
 	}}
 }

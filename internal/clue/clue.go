@@ -17,6 +17,8 @@ type Found struct {
 	StoppedCleanly bool `json:"-"`
 	// Stopped is when it last took its leave of the group as a working member. It is zero after any other absence.
 	Stopped time.Time `json:"-"`
+	// Outvoted is set if the others were seen to keep their quorum when they lost it.
+	Outvoted bool `json:"-"`
 	// Standing is where the node stands in its cluster. Earlier releases have not recorded it.
 	Standing Standing `json:"standing,omitzero"`
 	Stops    int      `json:"-"` // how often it has done so lately

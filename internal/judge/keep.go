@@ -45,7 +45,7 @@ func (r *Ruling) chooseSide(views []view) {
 		return
 	}
 	total := int64(0)
-	if len(r.sides) > 1 || r.policy.needsMajority() {
+	if len(r.sides) > 1 || r.policy.OnlyKeptData {
 		total = r.weigh(views)
 	}
 	best := slices.MaxFunc(r.sides, func(a, b *side) int { return r.compareSides(a, b, views) })
@@ -138,7 +138,7 @@ func (r *Ruling) winnersAreShut(s *side) bool {
 	return len(winners) > 0 && !slices.ContainsFunc(winners, func(n *node) bool { return !n.shut })
 }
 
-// yieldsToUnseen reports whether the best side in sight must yield to nodes that do not answer. By default that takes a
+// yieldsToUnseen reports whether the best side in sight must yield to nodes that do not answer. For a person that takes a
 // split brain that was seen: otherwise the side is as likely the survivor of a disaster, which somebody has bootstrapped.
 func (r *Ruling) yieldsToUnseen(best *side) bool {
 	winners := r.winners(best)
@@ -146,10 +146,8 @@ func (r *Ruling) yieldsToUnseen(best *side) bool {
 		return false // the sides were compared
 	}
 	hidden := func(n *node) bool { return n.mayRunUnseen() && !n.shut && !best.lists(n) }
-	return slices.ContainsFunc(winners, hidden) || (r.policy.needsMajority() && r.hiddenWeight(best) > best.weight)
+	return slices.ContainsFunc(winners, hidden) || (r.policy.OnlyKeptData && r.hiddenWeight(best) > best.weight)
 }
-
-func (p Policy) needsMajority() bool { return p.RequireMajority || p.Own != "" }
 
 // lostForGood reports whether all nodes of a side have lost to a majority or to a person's choice. That holds while the
 // winners are down, until a person disables them all.

@@ -17,8 +17,9 @@ type Memory struct {
 }
 
 type past struct {
-	backlog backlog
-	wrote   time.Time // when write-sets of its own were last seen
+	backlog  backlog
+	wrote    time.Time // when write-sets of its own were last seen
+	outvoted bool
 }
 
 // view has the weights of a Primary Component's members, by node ID.
@@ -26,8 +27,8 @@ type view map[string]int64
 
 const keptViews = 64
 
-// Note takes the next snapshot, which has its Partings and is not yet published. It sets its Split, and Behind and Wrote
-// of its nodes.
+// Note takes the next snapshot, which has its Partings and is not yet published. It sets its Split, and Behind, Wrote and
+// Found.Outvoted of its nodes.
 func (m *Memory) Note(s *model.Snapshot) {
 	s.Split = m.split
 	r := Policy{}.sidesOf(s, m.views)
@@ -35,14 +36,17 @@ func (m *Memory) Note(s *model.Snapshot) {
 	if s.Split != nil && s.Split.Ongoing {
 		m.split = s.Split
 	}
+	m.track(s.Nodes)
 	if s.Split == nil && r.kept != nil {
 		m.noteView(r)
 	}
-	m.track(s.Nodes)
 	for _, n := range r.nodes {
+		past := m.nodes[n.ID]
 		if n.side == nil {
-			m.nodes[n.ID].backlog = backlog{}
+			past.backlog = backlog{}
 		}
+		past.outvoted = past.outvoted && !slices.ContainsFunc(r.sides, func(s *side) bool { return s.lists(n) })
+		n.Found.Outvoted = past.outvoted
 	}
 	for _, side := range r.sides {
 		leader := slices.MaxFunc(side.nodes, func(a, b *node) int {
@@ -72,8 +76,30 @@ func (m *Memory) noteView(r *Ruling) {
 			v[n.ID] = Weight(n.Node)
 		}
 	}
+	if len(m.views) > 0 {
+		m.noteOutvoted(m.views[len(m.views)-1], v)
+	}
 	m.views = append(slices.DeleteFunc(m.views, func(old view) bool { return maps.Equal(old, v) }), v)
 	m.views = m.views[max(len(m.views)-keptViews, 0):]
+}
+
+// noteOutvoted marks the members that a view has lost, if it needed no bootstrap to stay Primary.
+func (m *Memory) noteOutvoted(before, now view) {
+	var total, stayed int64
+	for id, weight := range before {
+		total += weight
+		if _, stays := now[id]; stays {
+			stayed += weight
+		}
+	}
+	if !model.KeepsQuorum(total, stayed, 0) {
+		return
+	}
+	for id := range before {
+		if _, stays := now[id]; !stays && m.nodes[id] != nil {
+			m.nodes[id].outvoted = true
+		}
+	}
 }
 
 func (m *Memory) noteLag(s *side, leader *node) {

@@ -21,10 +21,11 @@ const DisableFile = "/var/tmp/clustercheck.disabled"
 // Policy is what the asker knows or wants beyond the snapshot. Nodes are given by their IDs.
 type Policy struct {
 	Donors bool // donors and desynced nodes are as good as others
-	// RequireMajority counts the members that do not answer as one side of a split brain.
+	// RequireMajority counts even those members that do not answer which were seen to leave.
 	RequireMajority bool
 	// OnlyKeptData bars a side that has lost a split brain even if no other runs, since a recovery would discard
-	// its writes. It is for an asker that sends clients there without a person's word.
+	// its writes. It also bars one that is outweighed by members that may run out of sight. It is for an asker that
+	// sends clients there without a person's word.
 	OnlyKeptData bool
 	// Stale replaces the level FarBehind.
 	Stale func(*model.Node) bool
@@ -32,8 +33,8 @@ type Policy struct {
 	Now      time.Time
 	Disabled []string // by a person, outside the servers
 	Opened   string   // is judged as it will be once its settings let clients in
-	// Own is on the asker's host, so its closed port is no fault of the network. The asker shares its partitions,
-	// so a majority is required of the members that have not taken their leave. WasDown were confirmed down before.
+	// Own is on the asker's host, so its closed port is no fault of the network.
+	// WasDown were confirmed down before.
 	Own     string
 	WasDown []string
 }

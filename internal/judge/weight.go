@@ -85,7 +85,7 @@ func (r *Ruling) hiddenWeight(s *side) (weight int64) {
 	trustList := s.newest.Status().ClusterSize.V == 1 && !slices.ContainsFunc(r.nodes, otherMember)
 	for _, n := range r.nodes {
 		member := !n.NamedOnly() || (trustList && !n.Defunct())
-		hasLeft := !n.Found.Stopped.IsZero() || n.Found.StoppedCleanly
+		hasLeft := !n.Found.Stopped.IsZero() || n.Found.StoppedCleanly || n.Found.Outvoted
 		if hasLeft && !r.policy.RequireMajority {
 			continue
 		}

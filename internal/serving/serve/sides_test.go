@@ -119,17 +119,39 @@ func TestTheMinorityStaysOutUntilAPersonChoosesIt(t *testing.T) {
 	v.look().expect(t, "db1")
 }
 
-func TestTheBootstrappedSurvivorPassesUnlessAMajorityIsRequired(t *testing.T) {
+func TestABootstrappedMinorityFailsUntilTheOthersAreDisabled(t *testing.T) {
 	w := newWorld(3)
+	v := w.watch().look()
+	v.broken["db1"], v.broken["db2"] = model.FailTimeout, model.FailTimeout
+	w.form(true, "db3")
+	w.pass(10, v)
+	v.expectState(t, "db3", judge.OutOfSight)
+	v.disabled = []string{"db1", "db2"}
+	v.look().expect(t, "db3")
+}
+
+func TestAMinorityThatKeptItsQuorumThroughEachLossPasses(t *testing.T) {
+	w := newWorld(5)
 	lenient, strict := w.watch().look(), w.watch().look()
 	strict.RequireMajority, strict.broken = true, lenient.broken
-	strict.broken["db1"], strict.broken["db2"] = model.FailTimeout, model.FailTimeout
-	w.form(true, "db3")
-	w.pass(1, lenient, strict)
-	lenient.expect(t, "db3")
-	strict.expectState(t, "db3", judge.OutOfSight)
-	strict.disabled = []string{"db1", "db2"}
-	strict.look().expect(t, "db3")
+	lenient.broken["db4"], lenient.broken["db5"] = model.FailTimeout, model.FailTimeout
+	w.form(true, "db1", "db2", "db3")
+	w.pass(10, lenient, strict)
+	lenient.broken["db3"] = model.FailTimeout
+	w.form(true, "db1", "db2")
+	w.pass(10, lenient, strict)
+	lenient.expect(t, "db1 db2")
+	strict.expectState(t, "db1", judge.OutOfSight)
+
+	clear(lenient.broken)
+	w.form(true, w.names()...)
+	w.pass(10, lenient)
+	for _, name := range w.names()[2:] {
+		lenient.broken[name] = model.FailTimeout
+	}
+	w.form(true, "db1", "db2")
+	w.pass(10, lenient)
+	lenient.expectState(t, "db1", judge.OutOfSight) // three were lost at once, so this took a bootstrap
 }
 
 func TestSamplesOfDifferentAgesAreNoSplitBrain(t *testing.T) {
@@ -141,7 +163,10 @@ func TestSamplesOfDifferentAgesAreNoSplitBrain(t *testing.T) {
 	v.edit = func(s *model.Snapshot) {
 		s.Nodes[0], s.Nodes[1] = old[0], old[1] // they have stopped, and their polls hang
 	}
-	v.look().expect(t, "db3")
+	v.look().expectState(t, "db3", judge.OutOfSight)
+	if v.snapshot.Split != nil {
+		t.Errorf("a split brain was noted: %+v", v.snapshot.Split)
+	}
 
 	old = v.snapshot.Nodes
 	w.form(true, "db1", "db2", "db3")
@@ -174,7 +199,7 @@ func TestAfterAMergeTheSideThatHasLostStillNeedsAPersonsChoice(t *testing.T) {
 	v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
 	w.form(true, "db1")
 	v.restart()
-	v.look().expectState(t, "db1", judge.Minority)
+	v.look().expectState(t, "db1", judge.OutOfSight)
 	v.disabled = []string{"db2", "db3"}
 	v.look().expect(t, "db1")
 }
