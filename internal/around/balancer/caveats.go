@@ -38,7 +38,7 @@ func Dismissal(kind model.BalancerKind) []Change {
 }
 
 func proxySQLCaveats(change Change, backends []model.Backend) []string {
-	caveats := []string{"Loading ProxySQL's servers also applies others' pending edits of the hostgroup tables, but not of mysql_servers."}
+	var caveats []string
 	shared := slices.ContainsFunc(backends, func(b model.Backend) bool { return b.Shared })
 	switch {
 	case change == Return && byScript(backends):
@@ -53,7 +53,7 @@ func proxySQLCaveats(change Change, backends []model.Backend) []string {
 	}
 	if shared {
 		caveats = append(caveats, "The peers in its ProxySQL Cluster take over all servers, in the hostgroups that they are in now, "+
-			"and by default save them to disk.")
+			"and by default save them to disk. Their own pending edits of servers are lost.")
 	}
 	return caveats
 }

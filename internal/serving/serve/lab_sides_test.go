@@ -115,7 +115,11 @@ func TestOnRealNodesANodeKeepsItsNameAtANewAddress(t *testing.T) {
 func TestBehindHAProxyThePoolOfLastResortIsNotBlamed(t *testing.T) {
 	c := startCluster(t)
 	serve := startInstance(t, c)
-	p := startProxy(t, c, serve, "")
+	lastResort := "backend unchecked\n  balance first\n  option mysql-check user haproxy\n"
+	for i, address := range c.Addresses() {
+		lastResort += fmt.Sprintf("  server db%d %s check inter 1s\n", i+1, address)
+	}
+	p := startProxy(t, c, serve, lastResort)
 	config, err := os.ReadFile(serve.home + "/config.toml")
 	must(t, err)
 	config = fmt.Appendf(config, "[[clusters.lab.balancers]]\nkind = \"haproxy\"\nname = \"lb1\"\naddress = %q\n", p.Socket)

@@ -95,7 +95,7 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	c := startCluster(t)
 	serve := startInstance(t, c)
-	p := startProxy(t, c, serve, "")
+	p := startProxy(t, c, serve, "backend galeratop\n  option httpchk GET /health\n  server serve "+serve.address+" check\n")
 	await(t, "the writer", "db1", p.up("writer"))
 	writers := startClients(t, p.writes, 2)
 	await(t, "clients", "db1", writers.nodes)
@@ -135,7 +135,10 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	must(t, c.Node(1).Stop(t.Context()))
 	await(t, "with the writer gone too, clients", "db2", writers.nodes)
 	must(t, c.Node(2).Stop(t.Context()))
-	await(t, "with only the node left that serve had marked down, clients", "db3", writers.nodes)
+	await(t, "with only the node left that serve had marked down, the nodes", "", p.up("readers"))
+	holds(t, "with only that node left, new clients", "", 2*time.Second, startClients(t, p.reads, 2).nodes)
+	serve.start()
+	await(t, "with serve back, clients", "db3", writers.nodes)
 }
 
 func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
