@@ -20,7 +20,7 @@ const (
 	// An unreachable replica stays visible after its source last listed it: long enough to reconnect after a source
 	// restart if it never answered, and long enough for someone to notice if it did.
 	unsampledReplicaTTL = 2 * time.Minute
-	sampledReplicaTTL   = 15 * time.Minute
+	detachedReplicaTTL  = 15 * time.Minute
 )
 
 // followReplicas adds the replicas that servers list, accepted ones first.
@@ -195,7 +195,10 @@ func (a *assembler) expireReplicas(now time.Time) {
 			return true // the connection turned out to be a known replica's
 		}
 		if n.sample != nil {
-			life = sampledReplicaTTL
+			life = detachedReplicaTTL
+		}
+		if n.sample != nil && n.link != model.LinkUp {
+			life = rememberedFor // or its warning would end by itself
 		}
 		if by == nil || by.link != model.LinkUp || n.seed || n.expected || !n.member.IsZero() || now.Sub(n.fed) < life || now.Sub(by.since) < life || n.isLinked() {
 			return false

@@ -203,8 +203,8 @@ func TestAReplicaThatLeftForGoodDisappears(t *testing.T) {
 		}{
 			"just now":                       {false, model.LinkUp, time.Minute, true},
 			"minutes ago":                    {false, model.LinkUp, unsampledReplicaTTL + time.Second, false},
-			"one that was watched":           {true, model.LinkUp, unsampledReplicaTTL + time.Second, true},
-			"one that was watched, long ago": {true, model.LinkUp, sampledReplicaTTL + time.Second, false},
+			"one that was watched":           {true, model.LinkUp, 24 * time.Hour, true},
+			"one that was watched, long ago": {true, model.LinkUp, rememberedFor + time.Second, false},
 			"the source is silent":           {true, model.LinkDown, time.Hour, true},
 		} {
 			a, by, _ := sourceWithReplicas(t, registration(2, "10.0.0.2"))

@@ -161,6 +161,9 @@ func TestWhatPages(t *testing.T) {
 		"two of three stop": {
 			[]phase{start, {60, away(false, "db2", "db3")}}, "silent/db2 began 39, silent/db3 began 39",
 		},
+		"a warning whose node dies": {
+			[]phase{start, {60, shortOfIDs}, hangs, {300, gone}}, "running-out/app.orders began 39, silent/db3 began 99",
+		},
 		"a crash after a restart": {[]phase{start, {60, gone}, {5, calm}, hangs, {60, gone}}, "silent/db3 began 109"},
 		"a member that takes no clients after a restart": {
 			[]phase{start, {20, gone}, {300, hangs.state}}, "silent/db3 began 219",

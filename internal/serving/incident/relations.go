@@ -61,6 +61,12 @@ func showsCluster(s *model.Snapshot) bool {
 	return !diagnosis.Undecided(s) && slices.ContainsFunc(s.Nodes, serves)
 }
 
+// hidesNodesOf reports whether a finding may be missing only because none of its nodes can be read.
+func hidesNodesOf(s *model.Snapshot, f *model.Finding) bool {
+	isReadOrGone := func(id string) bool { return s.Node(id) == nil || s.Node(id).Up() }
+	return len(f.Nodes) > 0 && !slices.ContainsFunc(f.Nodes, isReadOrGone)
+}
+
 // nodesOut returns the nodes whose absence a finding reports: all, if it reports that the group has broken up. The
 // findings about absent members are among those that recovery can resolve.
 func nodesOut(s *model.Snapshot, f *model.Finding) []string {

@@ -89,7 +89,7 @@ func (t *Tracker) Next(s *model.Snapshot, policy Policy) (messages []Message) {
 			return false
 		case !p.firing:
 			return p.held || s.At.Sub(p.Last) > spellMemory
-		case !seen:
+		case !seen, hidesNodesOf(s, &p.Latest):
 			return false
 		}
 		if p.calm += elapsed; p.calm < policy.Quiet {

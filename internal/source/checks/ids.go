@@ -51,7 +51,6 @@ type idScan struct {
 	seen           int       // in this pass
 	pass, lastPass time.Time // when this one began, and the last whole one
 	limits         []clue.Limit
-	uptime         int64 // of the server, in seconds
 }
 
 // ids finds AUTO_INCREMENT counters that are far advanced. All members and replicas have the same.
@@ -65,7 +64,6 @@ func (c *Site) ids() source.Source {
 			// Another account may see other tables.
 			key := j.Node.Sample.Server.User + "@" + cmp.Or(j.Node.Status().ClusterStateUUID, j.Node.Address)
 			stored := store.load(key, scan)
-			scan.uptime = j.Node.Status().Uptime.V
 			err := c.onServer(ctx, j, func(session *ask.Session) error { return scan.read(ctx, session, j.At) })
 			if stored || len(scan.Near) > 0 || scan.lastPass.Before(scan.At) {
 				store.save(key, *scan)
@@ -189,13 +187,10 @@ func (scan *idScan) readCounters(
 }
 
 // isInUse reports whether a table was written in the last day; idle is unknown until its first write after a restart.
-// A table that was near its limit stays in use meanwhile.
+// A table that was near its limit stays in use: once its IDs have run out, no write succeeds.
 func (scan *idScan) isInUse(t table, idle model.Num) bool {
 	const day = 24 * 60 * 60
-	if !idle.Known {
-		return scan.uptime < day && slices.Contains(scan.Near, t)
-	}
-	return idle.V < day
+	return (idle.Known && idle.V < day) || slices.Contains(scan.Near, t)
 }
 
 // countersOf adds the counters that are far advanced, of tables that are in use.

@@ -54,12 +54,11 @@ func TestIDsAreReadInTheHomeCluster(t *testing.T) {
 
 func TestATableNearItsLimitOutlastsARestartOfTheServer(t *testing.T) {
 	orders, archive := table{"shop", "orders"}, table{"shop", "archive"}
-	scan := idScan{Near: []table{orders}, uptime: 60}
+	scan := idScan{Near: []table{orders}}
 	if !scan.isInUse(orders, model.Num{}) || scan.isInUse(archive, model.Num{}) {
 		t.Error("want only the table that was found before the restart to be in use")
 	}
-	scan.uptime = 2 * 24 * 60 * 60
-	if scan.isInUse(orders, model.Num{}) {
-		t.Error("want a table that nobody has written for two days to be left alone")
+	if twoDays := model.N(2 * 24 * 60 * 60); !scan.isInUse(orders, twoDays) || scan.isInUse(archive, twoDays) {
+		t.Error("want only the table that was near its limit to stay in use without a write")
 	}
 }
