@@ -277,6 +277,7 @@ func TestWhatAStartWouldDo(t *testing.T) {
 }
 
 func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
+	crashed, givenUp := grastate(history, 1, false), func(f *Facts) { f.GivenUp = true }
 	const emptyAddress = "gcomm://"
 	guard := func(f *Facts) { f.Guard = true }
 	primary := func(name string) *model.Node { return node(name, model.Primary, model.StateSynced, name+":3306") }
@@ -288,6 +289,7 @@ func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
 		"a view that waits":      {stopped(guard, peers(Closed, Closed), view("a", "b")), CodeSafe},
 		"silence":                {stopped(guard, peers(Silent, Silent)), CodeSafe},
 		"a full copy":            {stopped(guard, group(), noGrastate), CodeSafe},
+		"given up, so an SST":    {stopped(guard, group(), crashed, givenUp), CodeConsent},
 		"refused":                {stopped(guard, option("wsrep_cluster_address", emptyAddress)), CodeDown},
 		"refused, nobody alive":  {stopped(guard, bootstrapping, peers(Closed, Closed)), CodeSafe},
 		"fails, and founds":      {stopped(guard, option("wsrep_cluster_address", emptyAddress), func(f *Facts) { f.Options.Value.Faults = []string{"x"} }), CodeDown},

@@ -49,7 +49,7 @@ func Decide(f *Facts) *Verdict {
 	if v.Kind == Join && f.AcceptSST {
 		v.Code = CodeSafe
 	}
-	v.Harm = v.Code == CodeHarm || !c.harmless(v.Kind)
+	v.Harm = v.Code == CodeHarm || v.Reason == ReasonDiverged || !c.harmless(v.Kind)
 	switch {
 	case f.Guard && !v.Harm:
 		v.Code = CodeSafe

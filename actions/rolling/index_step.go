@@ -236,9 +236,7 @@ func (v *View) describeReplicas(out *steps.Move, s *model.Snapshot) {
 	switch {
 	case v.repeats(s):
 		out.Will = append(out.Will, "Then it is repeated for the binary logs. "+alter.FailsCommits)
-	case alter.HasReplicas(s):
+	case alter.HasReplicas(s), slices.ContainsFunc(s.Members().Nodes, alter.Logs):
 		out.Lost = append(out.Lost, missesReplicas)
-	case slices.ContainsFunc(s.Members().Nodes, alter.Logs):
-		out.Will = append(out.Will, missesReplicas)
 	}
 }

@@ -7,6 +7,9 @@ const (
 	unban  = onNode + "--clear && crm_resource --wait"
 )
 
+// copyBeside names the copy as galeratop names its own, so that Health lists it and salvage finds it.
+const copyBeside = `cp -a --reflink=auto . "$PWD.galeratop-$(date -u +%Y%m%dT%H%M%SZ)"`
+
 var pacemaker = []template{
 	{Look, "crm_mon -1 -r -f -A", "shows its nodes, failures and what each node has reported"},
 	{wake, "systemctl start pacemaker", "if it does not run on {node}: its state there could not be read"},
@@ -15,10 +18,10 @@ var pacemaker = []template{
 	{Restart, unban, "starts it again"},
 	{Hold, ban, "stops the server of {node}, and keeps it stopped"},
 	{Release, unban, "lets Pacemaker start {node} again, if it was banned"},
-	{Rebuild, ban, "stops the server of {node}, and keeps it stopped; copy its data directory now if you need it"},
+	{Rebuild, ban, "stops the server of {node}, and keeps it stopped"},
 	{
-		Rebuild, "cd " + DataDir + " && rm -f grastate.dat gvwstate.dat galera.cache",
-		"only once its server has stopped: forces an SST, where an IST would keep rows that differ",
+		Rebuild, "cd " + DataDir + " && " + copyBeside + " && rm -f grastate.dat gvwstate.dat galera.cache",
+		"only once its server has stopped: copies its data, and forces an SST, where an IST would keep rows that differ",
 	},
 	{Rebuild, unban, "starts it again"},
 	{Suspend, "crm_resource -r {resource} --meta -p is-managed -v false", "Pacemaker then starts and stops nothing until it is resumed"},
