@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 )
 
 // verdict is what check found, in the terms of monitoring plugins.
@@ -191,7 +192,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 		return verdict{}, err
 	}
 	defer a.warnOfUnmatched(t, s.Findings, func(id string) bool { return rule.ByID(id).Find != nil })
-	s = redactorFor(t)(s)
+	s = a.shownByCheck(s, t, format)
 	v := verdictOf(s, t).withoutTrace(untraced)
 	if err := checkFormats[format](a, v, s); err != nil || !details {
 		return v, err
@@ -237,3 +238,12 @@ func (a *app) settle(
 
 // errSilent accompanies an exit code when there is nothing more to print.
 var errSilent = errors.New("")
+
+// shownByCheck masks the values in text that goes to no terminal: Nagios and cron send it on.
+func (a *app) shownByCheck(s *model.Snapshot, t *config.Target, format string) *model.Snapshot {
+	s = redactorFor(t)(s)
+	if format == "json" || terminalOf(a.out) != nil {
+		return s
+	}
+	return privacy.NewValueRedactor().Snapshot(s)
+}

@@ -40,7 +40,7 @@ func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, f
 		if err := cmp.Or(context.Cause(ctx), err); err != nil {
 			return err
 		}
-		rows[i] = rowOf(redactorFor(t)(s), t)
+		rows[i] = rowOf(a.shownByCheck(s, t, format), t)
 		return nil
 	})
 	for i, err := range errs {

@@ -234,3 +234,18 @@ func TestABrokenConfigurationLeavesCommandsWithoutStatementsAlone(t *testing.T) 
 		}
 	}
 }
+
+func TestCheckMasksValuesInTextThatGoesToNoTerminal(t *testing.T) {
+	resolver := net.DefaultResolver
+	t.Cleanup(func() { net.DefaultResolver, simulatedHosts = resolver, nil })
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: refuse}
+	_, _ = net.DefaultResolver.LookupHost(t.Context(), "first.invalid") // its channel must not belong to the bubble
+	synctest.Test(t, func(t *testing.T) {
+		run, value := plantSecrets(t), regexp.MustCompile(`(?i)(\bid|_id) = \d|VARCHAR\(\d`)
+		for format, want := range map[string]bool{"text": false, "nagios": false, "json": true} {
+			if got := run("", "check --details shop --format "+format); value.MatchString(got) != want {
+				t.Errorf("%s: want values shown to be %v, got:\n%s", format, want, got)
+			}
+		}
+	})
+}
