@@ -136,7 +136,7 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	await(t, "with the writer gone too, clients", "db2", writers.nodes)
 	must(t, c.Node(2).Stop(t.Context()))
 	await(t, "with only the node left that serve had marked down, the nodes", "", p.up("readers"))
-	holds(t, "with only that node left, new clients", "", 2*time.Second, startClients(t, p.reads, 2).nodes)
+	holds(t, "with only that node left, new clients", "-", 2*time.Second, startClients(t, p.reads, 2).nodes)
 	serve.start()
 	await(t, "with serve back, clients", "db3", writers.nodes)
 }
