@@ -3,7 +3,6 @@ package actions
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,11 +25,6 @@ type Attempt struct {
 	name   string       // the node's own
 	cure   string       // that of Why, as the judge allows it
 	logs   string       // the LogMark that it left
-}
-
-// LogMark identifies the end of the node's logs. Every start that gets as far as logging changes it.
-func (r *Reading) LogMark() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, r.State.Log.Value.Lines, r.State.Failed.Value.At)))
 }
 
 // LastAttempt returns the last start of a stopped server if it failed, and otherwise nil. own is this console's last

@@ -8,7 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/owned"
 	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
@@ -137,4 +139,18 @@ func auditNodes(s *model.Snapshot, ids []string) []Loser {
 		}
 	}
 	return nodes
+}
+
+// shareDecision notes on the hosts of the nodes that are kept who is given up, if a person here has changed that.
+func (r *Runner) shareDecision(ctx context.Context) error {
+	if !r.unshared.Swap(false) {
+		return nil
+	}
+	s := r.Latest()
+	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
+	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note {
+		note := r.apart.NoteFor(s, n.ID)
+		note.GivenUp.By = owned.Who()
+		return note
+	})
 }

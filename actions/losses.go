@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
-	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/owned"
 	"github.com/galeratop/galeratop/model"
@@ -21,7 +19,7 @@ func (r *Runner) RecordLoss(ctx context.Context, lost model.LostWrites) error {
 		return errNoSnapshot
 	}
 	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
-	return errors.Join(r.apart.AddLoss(s, lost), r.Options.Hosts.noteLoss(ctx, kept, lost))
+	return errors.Join(r.apart.AddLoss(s, lost), r.Options.Hosts.NoteLoss(ctx, kept, lost))
 }
 
 // EndLoss is RecordLoss for an end that this user has found or chosen now.
@@ -46,24 +44,4 @@ func (r *Runner) DismissLosses(ctx context.Context, open []model.LostWrites) (er
 		err = cmp.Or(r.EndLoss(ctx, lost, model.LossDismissed), err)
 	}
 	return err
-}
-
-// NoteEnds tells colleagues of each end that the hosts do not have yet.
-func (h *Hosts) NoteEnds(ctx context.Context, nodes []*model.Node, losses []model.LostWrites) (err error) {
-	losses = slices.DeleteFunc(slices.Clone(losses), func(l model.LostWrites) bool { return l.End == nil })
-	if len(losses) == 0 {
-		return nil
-	}
-	noted := h.Notes(ctx, nodes)
-	for _, lost := range losses {
-		hasEnd := func(n notes.Note) bool { return n.Lost != nil && n.Lost.ID == lost.ID && n.Lost.End != nil }
-		if !slices.ContainsFunc(noted, hasEnd) {
-			err = cmp.Or(h.noteLoss(ctx, nodes, lost), err)
-		}
-	}
-	return err
-}
-
-func (h *Hosts) noteLoss(ctx context.Context, nodes []*model.Node, lost model.LostWrites) error {
-	return h.LeaveNotes(ctx, nodes, func(*model.Node) notes.Note { return notes.Note{At: lost.At, Lost: &lost} })
 }

@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,8 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/owned"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -60,16 +59,23 @@ func (h *Hosts) Notes(ctx context.Context, nodes []*model.Node) []notes.Note {
 	return slices.Concat(found...)
 }
 
-// shareDecision notes on the hosts of the nodes that are kept who is given up, if a person here has changed that.
-func (r *Runner) shareDecision(ctx context.Context) error {
-	if !r.unshared.Swap(false) {
+// NoteEnds tells colleagues of each end that the hosts do not have yet.
+func (h *Hosts) NoteEnds(ctx context.Context, nodes []*model.Node, losses []model.LostWrites) (err error) {
+	losses = slices.DeleteFunc(slices.Clone(losses), func(l model.LostWrites) bool { return l.End == nil })
+	if len(losses) == 0 {
 		return nil
 	}
-	s := r.Latest()
-	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
-	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note {
-		note := r.apart.NoteFor(s, n.ID)
-		note.GivenUp.By = owned.Who()
-		return note
-	})
+	noted := h.Notes(ctx, nodes)
+	for _, lost := range losses {
+		hasEnd := func(n notes.Note) bool { return n.Lost != nil && n.Lost.ID == lost.ID && n.Lost.End != nil }
+		if !slices.ContainsFunc(noted, hasEnd) {
+			err = cmp.Or(h.NoteLoss(ctx, nodes, lost), err)
+		}
+	}
+	return err
+}
+
+// NoteLoss leaves a note of lost writes, or of their end, on the hosts of the nodes.
+func (h *Hosts) NoteLoss(ctx context.Context, nodes []*model.Node, lost model.LostWrites) error {
+	return h.LeaveNotes(ctx, nodes, func(*model.Node) notes.Note { return notes.Note{At: lost.At, Lost: &lost} })
 }

@@ -1,6 +1,8 @@
 package actions
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -67,3 +69,8 @@ func positionIn(s *host.State) host.Position {
 }
 
 func (r *Reading) saveTried() bool { return r.Saved || r.Unsaved != "" }
+
+// LogMark identifies the end of the node's logs. Every start that gets as far as logging changes it.
+func (r *Reading) LogMark() string {
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, r.State.Log.Value.Lines, r.State.Failed.Value.At)))
+}

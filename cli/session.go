@@ -8,13 +8,17 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/accountlimit"
+	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/backup/source"
+	backups "github.com/galeratop/galeratop/internal/around/backup/source"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/serving/incident"
+	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/internal/source/checks"
+	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -58,9 +62,16 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 	if hosts.Known() && reads == readsAll {
 		o.FollowLog = hosts.LogNews
 	}
+	state := a.state()
 	site := &checks.Site{
-		Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path, Balancers: o.Balancers,
-		Apart: o.Apart,
+		Hosts: hosts, Driver: o.Driver, StateDir: state.path, Balancers: o.Balancers,
+		Aftermath: []source.Source{
+			accountlimit.Source(state.path, o.Driver),
+			salvage.Tracker{Store: o.Apart, Hosts: &hosts, Driver: o.Driver}.Source(),
+		},
+		TraceLeft: func(s *model.Snapshot, n *model.Node) bool {
+			return nodes.TraceLeft(state.history(s.Cluster), n, s.At)
+		},
 	}
 	switch {
 	case reads == readsAll:
@@ -70,7 +81,7 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 	}
 	balancers := func() []balancer.Client { return balancersOf(t) }
 	return &session{
-		Collector: collector.New(o), target: t, hosts: hosts, options: o, state: a.state(), balancers: balancers,
+		Collector: collector.New(o), target: t, hosts: hosts, options: o, state: state, balancers: balancers,
 	}
 }
 
@@ -93,7 +104,7 @@ func (a *app) sessionTelling(t *config.Target, hosts actions.Hosts, reads hostRe
 }
 
 func (a *app) collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
-	backups := source.Sources{
+	backups := backups.Sources{
 		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups,
 		Expected: t.BackupMaxAge > 0,
 	}

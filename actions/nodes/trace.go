@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
@@ -158,4 +159,16 @@ func traced(found *clue.Errors) string {
 		return prose.Join("The trace saw no error in "+span, plugin.Blind)
 	}
 	return "The trace saw " + phrase.Count(found.Total(), "error") + " in " + span + ", which the finding quotes."
+}
+
+// TraceLeft reports whether the last trace of a node in a history has neither ended nor goes on.
+func TraceLeft(history *actions.History, n *model.Node, now time.Time) (left bool) {
+	const longest = 15 * time.Second // between two entries of a trace that goes on
+	for _, r := range history.Runs {
+		traced := r.Action == plugin.Action && r.Stage != actions.Stopped.String()
+		if traced && len(r.Steps) > 0 && r.Steps[0].RanOn(n.Name, n.Address) {
+			left = r.Stage != actions.Done.String() && now.Sub(r.Last) > longest
+		}
+	}
+	return left
 }

@@ -7,10 +7,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host/resources"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
 
@@ -18,10 +18,12 @@ import (
 type Site struct {
 	Hosts     actions.Hosts
 	Driver    func(address string) (*mysql.Config, error)
-	History   func(cluster string) *actions.History
 	StateDir  string
-	Apart     *apart.Store
 	Balancers []balancer.Client
+	// Aftermath has the sources that look for what galeratop's own actions have left behind.
+	Aftermath []source.Source
+	// TraceLeft reports whether a trace of errors that this machine began on a node was never ended.
+	TraceLeft func(s *model.Snapshot, n *model.Node) bool
 
 	sessions logins[*ask.Session]
 	readers  logins[*resources.Reader]
@@ -39,10 +41,8 @@ func (c *Site) Sources() []source.Source {
 		c.accountLimits(),
 		c.fileOwners(),
 		c.timeZone(),
-		c.ownLimits(),
 		c.keptCopies(),
-		c.lostWrites(),
-
+	}, c.Aftermath, []source.Source{
 		c.reachedLimits(),
 		c.failedStart(),
 		c.port(),

@@ -3,13 +3,16 @@ package checks
 import (
 	"testing"
 
+	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/internal/writeset/salvage"
 )
 
 func TestRulesAndSourcesNeedEachOther(t *testing.T) {
 	read := map[string]bool{}
-	for _, s := range new(Site).Sources() {
+	site := Site{Aftermath: []source.Source{accountlimit.Source("", nil), salvage.Tracker{}.Source()}}
+	for _, s := range site.Sources() {
 		id, _ := s.Describe()
 		read[id] = false
 	}

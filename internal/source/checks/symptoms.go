@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host/resources"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/preflight/gather"
@@ -179,16 +178,10 @@ func (c *Site) sqlErrors() source.Source {
 
 // traceLeft goes by this machine's journal: nothing on the server tells a trace from the site's own use of the plugin.
 func (c *Site) traceLeft() source.Source {
-	const longest = 15 * time.Second // between two entries of a trace that goes on
 	return following(c, func(_ *model.Snapshot, n *model.Node) bool { return plugin.Active(n) }, &source.Of[bool]{
 		ID: "trace-left",
 		Read: func(_ context.Context, j source.Job, left *bool) error {
-			for _, r := range c.History(j.Cluster).Runs {
-				traced := r.Action == plugin.Action && r.Stage != actions.Stopped.String()
-				if traced && len(r.Steps) > 0 && r.Steps[0].RanOn(j.Node.Name, j.Node.Address) {
-					*left = r.Stage != actions.Done.String() && j.At.Sub(r.Last) > longest
-				}
-			}
+			*left = c.TraceLeft(j.Snapshot, j.Node)
 			return nil
 		},
 		Put: func(j source.Job, left bool) { j.Node.Found.TraceLeft = left },

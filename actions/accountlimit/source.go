@@ -1,4 +1,4 @@
-package checks
+package accountlimit
 
 import (
 	"cmp"
@@ -6,7 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/accountlimit"
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -15,19 +16,20 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// ownLimits reads the limits of accounts that were set from this machine, and still stand.
-func (c *Site) ownLimits() source.Source {
+// Source reads the limits of accounts that were set from this machine, and still stand.
+func Source(stateDir string, driver func(address string) (*mysql.Config, error)) source.Source {
 	var disk statefile.Errand // a file cannot be given up on by a context
 	// A record that does not name its servers may be another cluster's for ever, and so is looked up only once.
 	var noneStood atomic.Bool
 	return &source.Of[[]clue.AccountLimit]{
 		ID: "own-limits", What: "the accounts that galeratop has limited", ForCluster: true,
-		Applies: func(j source.Job) bool { return !j.AllUnreachable() }, Every: 5 * time.Second, Timeout: timeout,
+		Applies: func(j source.Job) bool { return !j.AllUnreachable() },
+		Every:   5 * time.Second, Timeout: 10 * time.Second,
 		Read: func(ctx context.Context, j source.Job, known *[]clue.AccountLimit) error {
-			var stored *accountlimit.StoredLimits
+			var stored *StoredLimits
 			var err error
 			unfiled := !noneStood.Load()
-			if !disk.Try(statefile.Patience, func() { stored, err = accountlimit.ReadLimits(c.StateDir, j.Snapshot, unfiled) }) {
+			if !disk.Try(statefile.Patience, func() { stored, err = ReadLimits(stateDir, j.Snapshot, unfiled) }) {
 				return source.ErrStateHangs
 			}
 			if err != nil {
@@ -41,7 +43,7 @@ func (c *Site) ownLimits() source.Source {
 			isSource := func(n *model.Node) bool { return n.Up() && len(n.Links()) == 0 }
 			n := cmp.Or(lists.Find(members, (*model.Node).Synced), lists.Find(members, isSource),
 				lists.Find(j.Nodes, (*model.Node).Up))
-			session, err := ask.Dial(ctx, c.Driver, n.Address, model.Num{})
+			session, err := ask.Dial(ctx, driver, n.Address, model.Num{})
 			if err != nil {
 				return err
 			}
