@@ -3,8 +3,8 @@ package actions
 import (
 	"context"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -46,7 +46,7 @@ type Outcome struct {
 
 // NotRun is the outcome of a step that has failed before its statement.
 func NotRun(err error) Outcome {
-	text := prose.Join("The statement was not run.", model.Printable(err.Error(), 300))
+	text := humanize.Join("The statement was not run.", model.Printable(err.Error(), 300))
 	return Outcome{Stage: Wrong, Text: text}
 }
 

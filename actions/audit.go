@@ -14,8 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/owned"
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -306,7 +305,7 @@ func ensurePrivate(f *os.File) error {
 	if !info.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a regular file", f.Name())
 	}
-	if err := owned.Check(f.Name()); err != nil {
+	if err := statefile.CheckOwner(f.Name()); err != nil {
 		return err
 	}
 	if info.Mode().Perm()&0o077 != 0 {

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // Tail follows the audit log, to show what any console of this account does to a cluster. Not for concurrent use.

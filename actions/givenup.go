@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/owned"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -100,7 +100,7 @@ func (r *Runner) noteDivergence(p *Plan, result *Result) {
 		what = "Let the node rejoin by SST only. It could not be recorded that its data is given up: "
 	}
 	result.Code, result.Stage = cmp.Or(result.Code, CodeNotRecorded), max(result.Stage, NotYet)
-	result.Text = prose.Join(result.Text, what+model.Printable(err.Error(), 300))
+	result.Text = humanize.Join(result.Text, what+model.Printable(err.Error(), 300))
 }
 
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
@@ -150,7 +150,7 @@ func (r *Runner) shareDecision(ctx context.Context) error {
 	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
 	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note {
 		note := r.apart.NoteFor(s, n.ID)
-		note.GivenUp.By = owned.Who()
+		note.GivenUp.By = statefile.Who()
 		return note
 	})
 }

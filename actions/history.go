@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // PastRun is a run as recorded in the journal or the audit log.
@@ -158,7 +158,7 @@ func (r *PastRun) Describe(now time.Time) string {
 		}
 	}
 	return model.Printable(fmt.Sprintf("%q, started by %s on %s (process %d) %s ago%s", r.Title, cmp.Or(r.User, "an unknown user"), r.Host, r.PID,
-		phrase.Span(max(now.Sub(r.Began), 0)), last), 500)
+		humanize.Span(max(now.Sub(r.Began), 0)), last), 500)
 }
 
 // busy describes an earlier run by a live console that blocks this one, or returns "". Kills block nothing. If two runs

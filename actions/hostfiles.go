@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )

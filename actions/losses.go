@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +24,7 @@ func (r *Runner) RecordLoss(ctx context.Context, lost model.LostWrites) error {
 
 // EndLoss is RecordLoss for an end that this user has found or chosen now.
 func (r *Runner) EndLoss(ctx context.Context, lost model.LostWrites, outcome model.LossOutcome) error {
-	lost.End = &model.LossEnd{Outcome: outcome, By: owned.Who(), At: r.Options.Clock()}
+	lost.End = &model.LossEnd{Outcome: outcome, By: statefile.Who(), At: r.Options.Clock()}
 	return r.RecordLoss(ctx, lost)
 }
 

@@ -3,9 +3,9 @@ package actions
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // ConfirmName returns what the user types to confirm an action on a node: its name, or its address if another node
@@ -18,4 +18,4 @@ func ConfirmName(s *model.Snapshot, n *model.Node) string {
 }
 
 // Names joins node names: "db1, db2 and db3".
-func Names(nodes []*model.Node) string { return phrase.And(lookup.Names(nodes)) }
+func Names(nodes []*model.Node) string { return humanize.And(lookup.Names(nodes)) }

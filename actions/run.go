@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/process/statefile"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/pool"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -212,7 +212,7 @@ func (r *Run) perform(ctx context.Context) (stopped string) {
 	stopped = r.runSteps(ctx)
 	sharing.Wait()
 	if unshared != nil {
-		r.Note = prose.Join(r.Note, unshared.Error())
+		r.Note = humanize.Join(r.Note, unshared.Error())
 	}
 	return stopped
 }
@@ -344,7 +344,7 @@ func (r *Run) step(ctx context.Context, i int) string {
 		if !r.action.Independent {
 			return reason
 		}
-		_ = r.Record(i, Outcome{Stage: Stopped, Text: prose.Sentence(reason)}, 0)
+		_ = r.Record(i, Outcome{Stage: Stopped, Text: humanize.Sentence(reason)}, 0)
 		return ""
 	}
 	if i == 0 { // a later step may follow the node's own start
@@ -378,7 +378,7 @@ func (r *Run) haltReason(step int) string {
 		return s.Text
 	case NotYet, Wrong:
 		if step < len(r.steps)-1 {
-			return r.stopAs("step-failed", prose.Join("An earlier step did not succeed.", s.Text))
+			return r.stopAs("step-failed", humanize.Join("An earlier step did not succeed.", s.Text))
 		}
 	}
 	return ""
@@ -418,7 +418,7 @@ func (r *Run) settleUnverified() {
 		r.mutex.Unlock()
 		text = cmp.Or(text, "No effect was seen in time.")
 		if r.cancelled() {
-			text = prose.Join(text, "The command had been sent, and is no longer watched since you cancelled.")
+			text = humanize.Join(text, "The command had been sent, and is no longer watched since you cancelled.")
 		}
 		r.Settle(i, NotYet, text)
 	}
@@ -428,7 +428,7 @@ func (r *Run) settleUnverified() {
 func (r *Run) halt(from int, reason string) {
 	for i := from; i < len(r.Plan.Steps); i++ {
 		if s := r.stage(i); s == Waiting {
-			r.Publish(Progress{Step: i, Stage: Stopped, Text: prose.Sentence(reason)})
+			r.Publish(Progress{Step: i, Stage: Stopped, Text: humanize.Sentence(reason)})
 		}
 	}
 }
@@ -452,9 +452,9 @@ func (r *Run) end(stopped string) {
 		r.Runner.noteDivergence(r.Plan, &result)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {
 			why := model.Printable(err.Error(), 200)
-			result.Text = prose.Join(result.Text, "The audit log could not be completed: "+why)
+			result.Text = humanize.Join(result.Text, "The audit log could not be completed: "+why)
 		} else if where, diverted := statefile.Diverted(); diverted {
-			result.Text = prose.Join(result.Text, where)
+			result.Text = humanize.Join(result.Text, where)
 		}
 	}
 	r.mutex.Lock()

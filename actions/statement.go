@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/privilege"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -91,7 +91,7 @@ func refusal(s *model.Server, sql string, code uint16, text string) string {
 	case errNotReady:
 		return fmt.Sprintf("The node is not ready (error %d).", code)
 	}
-	return prose.Sentence(fmt.Sprintf("The server answered with error %d: %s", code, text))
+	return humanize.Sentence(fmt.Sprintf("The server answered with error %d: %s", code, text))
 }
 
 // requiredPrivilege returns what to grant for a statement that was denied.

@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/galeratop/galeratop/internal/prose"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // summarizer is a plan's subject that has its own words for the result of several steps.
@@ -31,17 +30,17 @@ func summary(p *Plan, steps []Progress, stopped, note string) string {
 	case total == 1 && note == "":
 		return last
 	case total == 0:
-		return prose.Join(stopped, note)
+		return humanize.Join(stopped, note)
 	case total == 1:
-		return prose.Join(last, note)
+		return humanize.Join(last, note)
 	case hasOwn:
-		return prose.Join(own.Summary(p, steps), stopped, note)
+		return humanize.Join(own.Summary(p, steps), stopped, note)
 	case complete && p.OnHost(): // the other steps have only prepared the last
-		return prose.Join(last, note)
+		return humanize.Join(last, note)
 	case complete:
-		return prose.Sentence(cmp.Or(note, "This is done."))
+		return humanize.Sentence(cmp.Or(note, "This is done."))
 	}
-	return prose.Join(tally(count, total), stopped, note)
+	return humanize.Join(tally(count, total), stopped, note)
 }
 
 // tally counts the steps by their stage.
@@ -57,8 +56,8 @@ func tally(count [Wrong + 1]int, total int) string {
 		{Wrong, "failed", "failed"},
 	} {
 		if n := count[part.stage]; n > 0 {
-			parts = append(parts, phrase.Number(n, part.one, part.many))
+			parts = append(parts, humanize.Number(n, part.one, part.many))
 		}
 	}
-	return fmt.Sprintf("Of %d steps, %s.", total, phrase.And(parts))
+	return fmt.Sprintf("Of %d steps, %s.", total, humanize.And(parts))
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // The store answers from memory. Its file is read and written by an errand, never under the mutex, so that a held lock

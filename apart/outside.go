@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A node outside the group keeps the membership table of its last Primary Component. If none of those members is in the
@@ -106,6 +106,6 @@ func namesOf(rows []model.Member) string {
 			names[i] = cmp.Or(m.Address, m.Name)
 		}
 	}
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	return strings.Join(names, ", ")
 }

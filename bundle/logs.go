@@ -9,12 +9,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // logSlack is how long after the last snapshot log lines are still included: clocks differ, and servers log late.
@@ -76,7 +76,7 @@ func (b *bundle) addLog(node string, log *host.History) {
 	}
 	about := "the error log of " + node
 	if hidden > 0 {
-		about += ", without " + phrase.Count(hidden, "line") + " that may contain data"
+		about += ", without " + humanize.Count(hidden, "line") + " that may contain data"
 	}
 	b.files = append(b.files, file{"logs/" + fileName(node) + ".log", about, out.String()})
 }

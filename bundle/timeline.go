@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // entry is a row of the timeline.
@@ -71,7 +71,7 @@ func (b *bundle) timeline() string {
 		}
 		again := ""
 		if e.repeats > 0 {
-			again = fmt.Sprintf(" (and %s until %s)", phrase.Count(e.repeats, "more time"), e.until.Local().Format(time.TimeOnly))
+			again = fmt.Sprintf(" (and %s until %s)", humanize.Count(e.repeats, "more time"), e.until.Local().Format(time.TimeOnly))
 		}
 		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), escapeMarkdown(e.source), level, escapeMarkdown(e.what), again)
 	}
@@ -81,7 +81,7 @@ func (b *bundle) timeline() string {
 
 // writeContents lists the other files in the archive, and what is missing.
 func (b *bundle) writeContents(out *strings.Builder) {
-	fmt.Fprintf(out, "\n## In the archive\n\n- `recording.gtr`: %s; `galeratop replay recording.gtr` plays them\n", phrase.Count(b.Snapshots, "snapshot"))
+	fmt.Fprintf(out, "\n## In the archive\n\n- `recording.gtr`: %s; `galeratop replay recording.gtr` plays them\n", humanize.Count(b.Snapshots, "snapshot"))
 	out.WriteString("- `findings.json`: what is wrong at the end, with evidence\n- `variables.md`: the settings that differ, matter or were changed\n")
 	for _, f := range b.files {
 		fmt.Fprintf(out, "- `%s`: %s\n", f.name, f.about)

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/record"
 )
 
@@ -85,7 +85,7 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime), made.To.Local().Format(time.TimeOnly), phrase.Count(made.Snapshots, "snapshot"))
+	_, err = fmt.Fprintf(a.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime), made.To.Local().Format(time.TimeOnly), humanize.Count(made.Snapshots, "snapshot"))
 	for _, what := range made.Missing {
 		a.warn("missing: " + model.Printable(what, 500))
 	}

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,7 +21,7 @@ func writeDetails(out io.Writer, format, prefix, section string, s *model.Snapsh
 	}
 	var b strings.Builder
 	line := func(label, text string) {
-		b.WriteString(wrap.Hanging(label, model.Printable(text, 2000), detailsWidth))
+		b.WriteString(humanize.Hanging(label, model.Printable(text, 2000), detailsWidth))
 	}
 	for _, gap := range lookup.GapsByReason(s) {
 		line(prefix+"not seen: ", gap.What+" ("+gap.Why+")")

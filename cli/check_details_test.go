@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )

@@ -9,12 +9,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // traceErrors traces the nodes on which statements fail or, as the counters miss many errors, else all that answer. It
@@ -55,7 +55,7 @@ func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (
 		}
 	}
 	if len(quiet) > 0 && len(quiet) == len(traced) {
-		a.warn("the trace saw no error on " + phrase.And(quiet) + "; " + plugin.Blind)
+		a.warn("the trace saw no error on " + humanize.And(quiet) + "; " + plugin.Blind)
 	}
 	return missed, nil
 }
@@ -98,7 +98,7 @@ func settleAnew(ctx context.Context, col *collector.Collector, s *model.Snapshot
 // withoutTrace takes back an ok if the errors of some nodes were asked for, and not seen.
 func (v verdict) withoutTrace(missed []string) verdict {
 	if v.code == exitOK && missed != nil {
-		v.code, v.text = exitUnknown, "the errors on "+phrase.And(missed)+" could not be traced; "+v.text
+		v.code, v.text = exitUnknown, "the errors on "+humanize.And(missed)+" could not be traced; "+v.text
 	}
 	return v
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/history"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"

@@ -16,8 +16,8 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
 )

@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const doctorHelp = `doctor says what works and what is missing: login, TLS, privileges, plugins, performance_schema, host access and
@@ -102,7 +102,7 @@ func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) e
 	all := cmp.Or(a.discover(ctx, t), &model.Snapshot{}).Nodes
 	found := lookup.Where(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
 	if len(found) != 1 {
-		return usage("--sudoers %s: name one of the nodes: %s", name, phrase.Or(lookup.Names(all)))
+		return usage("--sudoers %s: name one of the nodes: %s", name, humanize.Or(lookup.Names(all)))
 	}
 	d := doctor.Doctor{Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp}
 	script, err := d.Installer(ctx, found[0])

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // demoConsole is the demo in a process and a terminal of its own.
@@ -24,7 +24,7 @@ type demoConsole struct {
 
 func openDemo(t *testing.T) *demoConsole {
 	t.Helper()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	home := t.TempDir()
 	cmd := program.Process(t, home, "demo", "--scenario", "calm")
@@ -65,7 +65,7 @@ func TestAnActionGetsItsEndHoweverTheConsoleEnds(t *testing.T) {
 		"hangup": func(c *demoConsole) { _ = c.Pty.Close() },
 		"panic":  func(c *demoConsole) { c.inject("the console") },
 	}
-	for _, action := range short.Sample([]string{"drain db2", "trace db2", "restart db2"}) {
+	for _, action := range testkit.ShortSample([]string{"drain db2", "trace db2", "restart db2"}) {
 		for how, end := range ends {
 			t.Run(action+" "+how, func(t *testing.T) {
 				c := openDemo(t)

@@ -16,8 +16,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/advice"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -143,7 +143,7 @@ func (x *explained) text() string {
 	const width = 80
 	var b strings.Builder
 	for _, l := range x.Words {
-		b.WriteString(wrap.Hanging(fmt.Sprintf("%-7s", l.Topic), l.Text, width))
+		b.WriteString(humanize.Hanging(fmt.Sprintf("%-7s", l.Topic), l.Text, width))
 	}
 	if len(x.Commands) > 0 {
 		b.WriteString("\nA plain ALTER stops all writes. To see its price, or to go node by node:\n  " +

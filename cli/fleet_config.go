@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // fleetConfig is some clusters of config.toml.
@@ -41,7 +41,7 @@ func (a *app) fleetOf(ctx context.Context, fs *pflag.FlagSet, f config.Flags) (*
 	case len(all) == 0:
 		return nil, usage("config.toml names no cluster; galeratop config init writes an example")
 	case i >= 0:
-		return nil, usage("argument %d is no cluster of config.toml; %s", i+1, phrase.Hint(f.Args[i], all))
+		return nil, usage("argument %d is no cluster of config.toml; %s", i+1, humanize.Hint(f.Args[i], all))
 	}
 	c := &fleetConfig{app: a, flags: f, addresses: map[string][]string{}}
 	for _, name := range all {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"
 )
 

@@ -9,10 +9,9 @@ import (
 	"strconv"
 
 	"github.com/charmbracelet/x/term"
-
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // formatsKey is the annotation of --format that lists its values.
@@ -20,11 +19,11 @@ const formatsKey = "formats"
 
 // formatFlag adds --format. Any other value than these ends the command as a wrong flag does, with that exit code.
 func formatFlag(c *cobra.Command, format *string, preset string, formats ...string) {
-	c.Flags().StringVar(format, "format", preset, phrase.Or(formats))
+	c.Flags().StringVar(format, "format", preset, humanize.Or(formats))
 	c.Flag("format").Annotations = map[string][]string{formatsKey: formats}
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		if *format != preset && !slices.Contains(formats, *format) {
-			return c.FlagErrorFunc()(c, fmt.Errorf("--format %s: use %s", *format, phrase.Or(formats)))
+			return c.FlagErrorFunc()(c, fmt.Errorf("--format %s: use %s", *format, humanize.Or(formats)))
 		}
 		return nil
 	}

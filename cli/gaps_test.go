@@ -13,14 +13,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
 )
 
 // spoiler sits between a check and a simulated cluster, and spoils the statements or commands with a certain text.

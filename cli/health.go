@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/galeratop/galeratop/verify/summary"
@@ -31,7 +31,7 @@ func healthChecks(
 					return nil, err
 				}
 				col.Limits().ApplyAll(found.Findings)
-				text := phrase.Count(found.Tables, "table")
+				text := humanize.Count(found.Tables, "table")
 				if n := len(found.Gaps); n > 0 {
 					text += fmt.Sprintf(", %d not checked: galeratop report lists them", n)
 				}

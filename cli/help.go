@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/terminal/manual"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
 
 // addHelp replaces cobra's help, which mixes all flags and wraps nothing.
@@ -218,7 +218,7 @@ func reflow(paragraph string, width int) string {
 	if list := listEntries(paragraph); list != nil {
 		return twoColumns(list, width)
 	}
-	return wrap.Hanging("", paragraph, width)
+	return humanize.Hanging("", paragraph, width)
 }
 
 // helpEntry is a line of a list in the help or the man page.
@@ -299,7 +299,7 @@ func twoColumns(list []helpEntry, width int) string {
 			b.WriteString(indented(e.term))
 			e.term = ""
 		}
-		b.WriteString(wrap.Hanging(fmt.Sprintf("  %-*s  ", column, e.term), e.meaning, width))
+		b.WriteString(humanize.Hanging(fmt.Sprintf("  %-*s  ", column, e.term), e.meaning, width))
 	}
 	return b.String()
 }

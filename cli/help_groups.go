@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // commandGroups orders the commands by purpose, the everyday ones first.
@@ -74,5 +75,5 @@ func briefCommands(root *cobra.Command, width int) string {
 	others = slices.DeleteFunc(others, func(name string) bool { return slices.Contains(everyday, name) })
 	return "Everyday commands:\n" + twoColumns(first, width) +
 		"\nMore commands (galeratop help " + commandsTopic + " explains them):\n" +
-		wrap.Hanging("  ", strings.Join(others, ", "), width) + "\n"
+		humanize.Hanging("  ", strings.Join(others, ", "), width) + "\n"
 }

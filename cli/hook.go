@@ -14,7 +14,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"

@@ -16,10 +16,10 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
 )
 
@@ -228,7 +228,7 @@ func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wis
 		}
 		sources = append(sources, found[i])
 	}
-	slices.SortFunc(wish.Running, phrase.CompareNatural)
+	slices.SortFunc(wish.Running, humanize.CompareNatural)
 	return sources
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // hostLookup is net.Resolver's LookupHost.
@@ -47,7 +47,7 @@ func (a *app) mistypedCommand(root *cobra.Command, f *config.Flags, args []strin
 			names = append(names, c.Name())
 		}
 	}
-	meant := phrase.Nearest(strings.ToLower(word), names)
+	meant := humanize.Nearest(strings.ToLower(word), names)
 	if meant == "" || a.resemblesCluster(word, f.ConfigFile) || !isUnknownHost(root.Context(), word, lookup) {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (a *app) mistypedCommand(root *cobra.Command, f *config.Flags, args []strin
 func (a *app) resemblesCluster(word, configFile string) bool {
 	report, err := config.Check(a.env(), configFile)
 	return err != nil || slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool {
-		return phrase.Nearest(word, []string{c.Name}) != ""
+		return humanize.Nearest(word, []string{c.Name}) != ""
 	})
 }
 

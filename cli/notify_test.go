@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/serving/incident"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -130,7 +130,7 @@ func receiveMail(t *testing.T, messages chan<- string) string {
 }
 
 func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	if exec.Command("python3", "-c", "import smtplib, urllib.request; f''").Run() != nil {
 		t.Skip("the examples need python3")
 	}
@@ -171,7 +171,7 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 }
 
 func TestPagerDutyGetsAKeyForAWorseningAndNoRejectedPageAgain(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	if exec.Command("python3", "-c", "import smtplib, urllib.request; f''").Run() != nil {
 		t.Skip("the examples need python3")
 	}

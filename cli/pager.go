@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/backoff"
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/serving/incident"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"
 )

@@ -17,10 +17,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // literal marks a client's statement.
@@ -94,7 +94,7 @@ func TestPrivacyFromTheFileHoldsForEveryCommandSourceAndFormat(t *testing.T) {
 		if (privacyCases[c.Name()] == nil) == (notInPrivacyCases[c.Name()] == "") {
 			t.Errorf("%s needs either cases or a reason", c.Name())
 		}
-		for _, source := range short.Sample(privacyCases[c.Name()]) {
+		for _, source := range testkit.ShortSample(privacyCases[c.Name()]) {
 			synctest.Test(t, func(t *testing.T) { checkPrivacy(t, c, source) })
 		}
 	}

@@ -8,8 +8,9 @@ import (
 	"time"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // progress is one line on standard error that is overwritten, if that is a terminal.
@@ -40,12 +41,12 @@ func (p *progress) reading(ctx context.Context, name string, r io.Reader) io.Rea
 	var done int64
 	size := ""
 	if info, err := os.Stat(name); err == nil && info.Size() > 0 {
-		size = " of " + phrase.Bytes(info.Size())
+		size = " of " + humanize.Bytes(info.Size())
 	}
 	return readerFunc(func(into []byte) (int, error) {
 		n, err := r.Read(into)
 		done += int64(n)
-		p.show("Read " + phrase.Bytes(done) + size + ": " + name)
+		p.show("Read " + humanize.Bytes(done) + size + ": " + name)
 		return n, cmp.Or(ctx.Err(), err)
 	})
 }

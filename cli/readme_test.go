@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // printedRun is a command of the manual, the cluster that it meets, and what has to come of it.
@@ -20,7 +20,7 @@ type printedRun struct {
 }
 
 func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	runs := []printedRun{
 		{line: "help emergency", shows: "cluster is down"},

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 const rollingHelp = `rolling restarts the servers of a cluster one at a time, the one that takes the writes last. Each is drained, stopped and

@@ -16,11 +16,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
@@ -217,7 +217,7 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 }
 
 func TestARollingRestartReturnsItsNodeWhenClientsHaveNoOther(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	const drained = "left to disconnect"
 	for name, c := range map[string]struct {
 		at        []string // the others fail at the last, and Ctrl-C is pressed at those before

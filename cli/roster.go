@@ -15,9 +15,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // accept allows the password to be sent to a node that is known only through other servers.
@@ -128,7 +128,7 @@ func (a *app) editRoster(ctx context.Context, file roster.File, edit rosterEdit,
 	case err != nil:
 		return err
 	case errors.Is(why, roster.ErrAmbiguous):
-		return usage("%s is a node of %s: choose one with --cluster", name, phrase.And(in))
+		return usage("%s is a node of %s: choose one with --cluster", name, humanize.And(in))
 	case errors.Is(why, roster.ErrSharedName):
 		addresses := make([]string, len(marked))
 		for i := range marked {
@@ -150,7 +150,7 @@ func (a *app) editRoster(ctx context.Context, file roster.File, edit rosterEdit,
 
 // sharedName refuses a name that several nodes have.
 func sharedName(name string, addresses []string) error {
-	return usage("%s is the name of %s: give an address instead", model.Printable(name, 80), phrase.And(addresses))
+	return usage("%s is the name of %s: give an address instead", model.Printable(name, 80), humanize.And(addresses))
 }
 
 func nodeLabel(n *roster.Node) string {

@@ -15,12 +15,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const salvageHelp = `salvage turns the writes that a split brain has lost into files for you to review.
@@ -193,7 +193,7 @@ func (a *app) lostWrites(
 	case slices.Contains(named, unrelated[0]):
 		return nil, errors.New(unrelated[0] + " has another side or split than " + paths[0] + ": salvage each by itself")
 	case named == nil:
-		a.warn("reading the newest split; for another side or split, name its file: " + phrase.Some(unrelated))
+		a.warn("reading the newest split; for another side or split, name its file: " + humanize.Some(unrelated))
 	}
 	return saved, err
 }

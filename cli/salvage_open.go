@@ -10,11 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // trackLosses learns from hosts and servers what has become of the lost writes, and tells colleagues of a restore.
@@ -62,7 +61,7 @@ func hasLoss(path, id string) bool {
 }
 
 func describeLoss(l *model.LostWrites) string {
-	what := phrase.Count(l.Transactions, "lost transaction") + " of " + l.Node
+	what := humanize.Count(l.Transactions, "lost transaction") + " of " + l.Node
 	text := l.By + " has saved " + what + " in " + l.File
 	if l.File == "" {
 		what = "The writes of " + l.Node
@@ -82,7 +81,7 @@ func (a *app) reportEnded(losses []model.LostWrites) bool {
 	}
 	var out strings.Builder
 	for i := range losses {
-		out.WriteString(wrap.Hanging("", describeLoss(&losses[i])+".", a.columns()))
+		out.WriteString(humanize.Hanging("", describeLoss(&losses[i])+".", a.columns()))
 	}
 	_, _ = fmt.Fprintln(a.out, out.String()+"No lost writes are open. For the files all the same, add --output.")
 	return true

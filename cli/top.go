@@ -11,9 +11,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/topsql"
 )
@@ -120,7 +120,7 @@ func (a *app) rankNow(ctx context.Context, t *config.Target, period time.Duratio
 			end = s.At.Add(period)
 		}
 		sum.Add(s)
-		progress.show("Watching for " + phrase.Span(max(end.Sub(s.At), time.Second)) + " more; Ctrl-C ends early")
+		progress.show("Watching for " + humanize.Span(max(end.Sub(s.At), time.Second)) + " more; Ctrl-C ends early")
 		if !s.At.Before(end) && (digestsReach(s, end) || s.At.Sub(end) > 2*ask.Digests.Cadence.Visible) {
 			break
 		}

@@ -19,12 +19,12 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/slowlog"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/record"
 )
 
@@ -90,7 +90,7 @@ func (a *app) rankLogsOnHosts(
 		}
 	}
 	if off != nil {
-		l.problems = append(l.problems, "The slow log is off on "+phrase.And(off)+". With the same connection flags, `"+
+		l.problems = append(l.problems, "The slow log is off on "+humanize.And(off)+". With the same connection flags, `"+
 			writesCommand(f, hosts.Known(), l.period)+"` shows what was written.",
 			"To switch the log on: SET GLOBAL slow_query_log = ON, long_query_time = 1")
 	} else if l.problems == nil && !l.covered.From.IsZero() {

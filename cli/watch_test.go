@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"

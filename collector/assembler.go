@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 )

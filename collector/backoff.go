@@ -3,7 +3,7 @@ package collector
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 

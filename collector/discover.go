@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func (ns nodes) byAddress(address string) *node {
@@ -248,7 +248,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	}
 	disambiguateNames(s.Nodes)
 	slices.SortStableFunc(s.Nodes, func(x, y *model.Node) int {
-		return cmp.Or(phrase.CompareNatural(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
+		return cmp.Or(humanize.CompareNatural(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
 	})
 	markListed(s.Nodes)
 	s.Cluster = cmp.Or(s.Cluster, s.Home, a.nodes.clusterInFiles())

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Bounds of what is told of the time before the collector started.
@@ -183,7 +183,7 @@ func foldSeries(events []model.Event) []model.Event {
 			return
 		}
 		first, last := &events[series[0]], &events[series[len(series)-1]]
-		last.Text += fmt.Sprintf(" (%d times in %s)", len(series), phrase.Span(last.At.Sub(first.At)))
+		last.Text += fmt.Sprintf(" (%d times in %s)", len(series), humanize.Span(last.At.Sub(first.At)))
 		for _, i := range series[1 : len(series)-1] {
 			events[i].Text = ""
 		}

@@ -6,11 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
 )
 
 // simulated starts a simulated single-node cluster.

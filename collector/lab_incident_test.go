@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -56,7 +56,7 @@ func hang(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster, vic
 		for _, o := range others(c, victim) {
 			n := named(w.last, o.Name)
 			if !n.Up() || n.Sample.At.Before(seen[o.Name]) || n.Age >= w.last.Interval {
-				score.Harm(t, "%s hangs and %s loses its pace:\n%s", victim.Name, o.Name, describeNodes(w.last))
+				testkit.Harm(t, "%s hangs and %s loses its pace:\n%s", victim.Name, o.Name, describeNodes(w.last))
 			}
 			seen[o.Name] = n.Sample.At
 		}

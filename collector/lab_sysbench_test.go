@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
 )
@@ -141,7 +141,7 @@ func (x *scene) mixInOrder(t *testing.T, node string, kinds int) {
 			share, own = n.Share.V, n.Margin.V
 		}
 		t.Logf("%s: %.3f of the time: %s", node, share, m.statement)
-		score.AtMost(t, "share by which a cheaper statement ranks above a dearer one", max(share-own-last-doubt, 0), 0)
+		testkit.AtMost(t, "share by which a cheaper statement ranks above a dearer one", max(share-own-last-doubt, 0), 0)
 		last, doubt = share, own
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
@@ -159,7 +159,7 @@ func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
 		t.Fatalf("the bad query: %+v", r)
 	}
 	if math.Abs(here.Share.V-x.part) > 0.15 {
-		score.Harm(t, "its share on db2 is %.2f, by the clients' clock %.2f", here.Share.V, x.part)
+		testkit.Harm(t, "its share on db2 is %.2f, by the clients' clock %.2f", here.Share.V, x.part)
 	}
 	if r.Example == "" || !strings.Contains(strings.Join(sqltext.StatementTables(r.Example), " "), "seq_1_to_1000") {
 		t.Errorf("its example is %q", r.Example)
@@ -200,7 +200,7 @@ func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
 	}
 	// Two standard errors of the sampling, and what the clients' clock adds.
 	if math.Abs(here.Share.V-x.part) > here.Margin.V+0.05 {
-		score.Harm(t, "its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
+		testkit.Harm(t, "its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
 	}
 	x.mixInOrder(t, "db1", 2)
 	x.mixInOrder(t, "db3", 2)

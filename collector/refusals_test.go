@@ -8,12 +8,12 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 func TestARefusedLoginIsRareButNotGivenUp(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(t.Context(), demo.Options{Threads: 2, Portless: true})
 		must(t, err)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/roster"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Settling decides when a one-shot command has seen enough snapshots: detecting a hung server takes some seconds, and
@@ -63,7 +63,7 @@ func (c *Collector) Worst(ctx context.Context, s *model.Snapshot) *model.Snapsho
 		return last
 	}
 	over := *worst
-	over.Headline.Text += "; that had passed " + phrase.Span(max(last.At.Sub(worst.At), time.Second)) + " later"
+	over.Headline.Text += "; that had passed " + humanize.Span(max(last.At.Sub(worst.At), time.Second)) + " later"
 	return &over
 }
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -167,7 +167,7 @@ func TestRecordedDailyLifeRaisesNoFalseAlarm(t *testing.T) {
 		for _, name := range names {
 			t.Run(version+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				staysCalm(t, readStream(t, version+"/"+name), short.Count(200/len(names)))
+				staysCalm(t, readStream(t, version+"/"+name), testkit.ShortCount(200/len(names)))
 			})
 		}
 	}
@@ -236,7 +236,7 @@ func splitIsFound(t *testing.T, s stream) {
 		t.Fatalf("cut at %d, split at %d of %d", cut, split, len(s))
 	}
 	worst := 0
-	for round := range short.Count(100) {
+	for round := range testkit.ShortCount(100) {
 		k := newSkewed(s, rand.New(rand.NewPCG(uint64(round), 32)))
 		found := -1
 		for i := 0; i < len(s) && found < 0; i++ {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	agreement "github.com/galeratop/galeratop/internal/testkit/agree"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -124,7 +124,7 @@ func patience() uint64 {
 func scoreDelay(tb testing.TB, took, due uint64) {
 	tb.Helper()
 	if patience() > 0 {
-		score.AtMost(tb, "refreshes by which a state is shown late", float64(max(took, due+1)-due-1), 0)
+		testkit.AtMost(tb, "refreshes by which a state is shown late", float64(max(took, due+1)-due-1), 0)
 	}
 }
 

@@ -17,8 +17,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // balancerConfig is one [[clusters.NAME.balancers]].
@@ -80,7 +80,7 @@ func (d *document) checkBalancers(cluster string, c *clusterConfig) error {
 
 func (b *balancerConfig) check(where string) error {
 	if !slices.Contains(balancerKinds, string(b.kind())) {
-		return &Error{Where: where, What: fmt.Sprintf("kind = %q is no balancer", b.Kind), Hint: phrase.Hint(b.Kind, balancerKinds)}
+		return &Error{Where: where, What: fmt.Sprintf("kind = %q is no balancer", b.Kind), Hint: humanize.Hint(b.Kind, balancerKinds)}
 	}
 	address, err := b.endpoint()
 	if err != nil {
@@ -103,7 +103,7 @@ func (b *balancerConfig) checkLogin(where, address string) error {
 	case b.User == "" && (hasPassword || b.kind() != model.BalancerHAProxy):
 		return &Error{Where: where, What: "names no user", Hint: "add the account of the balancer's administration"}
 	case b.SSLMode != "" && !slices.Contains(sslModes, strings.ToUpper(b.SSLMode)):
-		return &Error{Where: where, What: fmt.Sprintf("ssl_mode = %q", b.SSLMode), Hint: phrase.Hint(strings.ToUpper(b.SSLMode), sslModes)}
+		return &Error{Where: where, What: fmt.Sprintf("ssl_mode = %q", b.SSLMode), Hint: humanize.Hint(strings.ToUpper(b.SSLMode), sslModes)}
 	case strings.HasPrefix(address, "http://") && (b.SSLMode != "" || b.SSLCA != ""):
 		return &Error{Where: where, What: "has TLS settings, but an address that is not encrypted", Hint: "begin it with https://"}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Report is the result of Check for a valid configuration file.
@@ -68,10 +68,10 @@ func (t *Target) summary() string {
 		parts = append(parts, "password from "+from)
 	}
 	if n := len(t.Expected); n > 0 {
-		parts = append(parts, phrase.Count(n, "member")+" expected")
+		parts = append(parts, humanize.Count(n, "member")+" expected")
 	}
 	if n := len(t.Limits); n > 0 {
-		parts = append(parts, phrase.Count(n, "rule")+" lowered")
+		parts = append(parts, humanize.Count(n, "rule")+" lowered")
 	}
 	for _, mark := range []struct {
 		on   bool

@@ -11,8 +11,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2/unstable"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Command is an entry of [[commands]]: a user-defined program bound to a key.
@@ -56,7 +56,7 @@ func (d *document) checkCommands(data []byte) error {
 			what = "another command has the key " + c.Key
 		default:
 			if mark := unknownPlaceholder(c.Argv, valid); mark != "" {
-				what, hint = mark+" is not a placeholder of a command on a "+c.On, phrase.Hint(mark, valid)
+				what, hint = mark+" is not a placeholder of a command on a "+c.On, humanize.Hint(mark, valid)
 			}
 		}
 		if what != "" {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/hostport"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // lines returns the unparsed commands by operation.
@@ -103,7 +103,7 @@ func checkPlaceholders(where string, words []string) error {
 	for _, p := range host.Placeholders {
 		valid = append(valid, p.Mark)
 	}
-	return &Error{Where: where, What: mark + " is not a placeholder", Hint: phrase.Hint(mark, valid)}
+	return &Error{Where: where, What: mark + " is not a placeholder", Hint: humanize.Hint(mark, valid)}
 }
 
 // serviceWords splits a service command. Shell syntax is an error: with no shell it would be passed on literally.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // ClusterNames lists the clusters of config.toml, including those whose own sections have a mistake.
@@ -58,7 +58,7 @@ var sectionHeader = regexp.MustCompile(`^\s*\[+\s*(?:clusters\s*\.\s*(?:"([^"]+)
 func loadAlone(env Env, file, cluster string) (d *document, others []string, err error) {
 	d, err = loadDocument(env, file)
 	path := cmp.Or(env.expand(file, ""), Path(env))
-	if err == nil || owned.Check(path) != nil {
+	if err == nil || statefile.CheckOwner(path) != nil {
 		return d, nil, err
 	}
 	saved, unread := os.ReadFile(path)

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // checkManager validates the key manager of a cluster.
@@ -19,6 +19,6 @@ func (d *document) checkManager(name string, c *clusterConfig) error {
 	}
 	return &Error{
 		Where: d.where("clusters", name, "manager"),
-		What:  fmt.Sprintf("%q is not a manager", *c.Manager), Hint: phrase.Hint(*c.Manager, valid),
+		What:  fmt.Sprintf("%q is not a manager", *c.Manager), Hint: humanize.Hint(*c.Manager, valid),
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Limits and default of the refresh interval. Faster polling loads the servers for little gain; slower is no longer
@@ -218,7 +218,7 @@ func checkWord(words []string) func(string) error {
 			return nil
 		}
 		err := fmt.Sprintf("%q is not one of %s", s, strings.Join(words, ", "))
-		if n := phrase.Nearest(strings.ToUpper(s), words); n != "" {
+		if n := humanize.Nearest(strings.ToUpper(s), words); n != "" {
 			err += "; did you mean " + n + "?"
 		}
 		return errors.New(err)

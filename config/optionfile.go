@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // my.cnf needs its own parser because it only looks like INI: # starts a comment anywhere outside quotes, escapes also
@@ -276,7 +276,7 @@ func (r *fileReader) apply(l layer, ln line) error {
 		}
 		return &Error{
 			Where: at(ln.file, ln.num), What: "unknown key " + shown(ln.key) + " in [" + ln.group + "]",
-			Hint: phrase.Hint(canonicalKey(ln.key), optionNames()),
+			Hint: humanize.Hint(canonicalKey(ln.key), optionNames()),
 		}
 	}
 	if o.unsupported != "" {

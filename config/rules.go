@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/headroom"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 )
 
@@ -131,7 +131,7 @@ func (r ruleLimit) check(id string) *Error {
 	switch {
 	case !slices.Contains(known, id):
 		hint := "the ids are rule in check --format json and in report --format json"
-		if nearest := phrase.Nearest(strings.ToLower(id), known); nearest != "" {
+		if nearest := humanize.Nearest(strings.ToLower(id), known); nearest != "" {
 			hint = "did you mean " + nearest + "?"
 		}
 		return &Error{What: "there is no such rule", Hint: hint}
@@ -142,7 +142,7 @@ func (r ruleLimit) check(id string) *Error {
 	case r.reason() == "":
 		return &Error{What: "the reason is missing", Hint: `add reason = "..." for whoever sees the finding`}
 	case utf8.RuneCountInString(r.reason()) > maxReason:
-		return &Error{What: "the reason is longer than " + phrase.Count(maxReason, "character"), Hint: "shorten it"}
+		return &Error{What: "the reason is longer than " + humanize.Count(maxReason, "character"), Hint: "shorten it"}
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func (d *document) checkNotStray(name string) error {
 		return nil
 	}
 	what := "has rules, but neither seeds nor a socket"
-	return &Error{Where: d.where("clusters", name), What: what, Hint: phrase.Hint(name, others)}
+	return &Error{Where: d.where("clusters", name), What: what, Hint: humanize.Hint(name, others)}
 }
 
 // straySections returns a warning for each such cluster.

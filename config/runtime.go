@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/internal/around/remote"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 var runtimes = []string{"docker", "podman"}
@@ -25,7 +25,7 @@ func (d *document) checkRuntime(name string, c *clusterConfig) error {
 	case c.Runtime == nil:
 		return &Error{Where: where("containers"), What: "means nothing without runtime", Hint: `add runtime = "docker" or "podman"`}
 	case !slices.Contains(runtimes, *c.Runtime):
-		return &Error{Where: where("runtime"), What: fmt.Sprintf("%q is not a runtime", *c.Runtime), Hint: phrase.Hint(*c.Runtime, runtimes)}
+		return &Error{Where: where("runtime"), What: fmt.Sprintf("%q is not a runtime", *c.Runtime), Hint: humanize.Hint(*c.Runtime, runtimes)}
 	case len(c.Containers) == 0:
 		return &Error{Where: where("runtime"), What: "needs the names of the containers", Hint: `add containers = ["db1", "db2", "db3"]`}
 	case c.Kube != nil:

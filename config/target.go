@@ -17,9 +17,9 @@ import (
 	"github.com/galeratop/galeratop/internal/around/kube"
 	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Target is the resolved configuration: what to monitor and how.
@@ -133,7 +133,7 @@ func (t *Target) NearestCluster(arg string) string {
 	if strings.ContainsAny(arg, ".:/") {
 		return ""
 	}
-	return phrase.Nearest(arg, t.clusters)
+	return humanize.Nearest(arg, t.clusters)
 }
 
 // Resolve builds a Target from flags, environment and files; the context bounds a password_command. Errors in user

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/galeratop/galeratop/internal/process/edited"
+	"github.com/galeratop/galeratop/internal/textfile"
 )
 
 const byteOrderMark = "\ufeff"
 
 func plainText(path string, data []byte) ([]byte, error) {
-	data, err := edited.Text(data)
+	data, err := textfile.Text(data)
 	if err != nil {
 		return nil, &Error{Where: path, What: err.Error(), Hint: "save it as UTF-8"}
 	}

@@ -14,10 +14,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/internal/process/owned"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/pelletier/go-toml/v2"
 	"github.com/pelletier/go-toml/v2/unstable"
+
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // fileConfig is config.toml. The tags are the schema: decoding, messages about unknown keys and about wrong types all
@@ -141,7 +142,7 @@ func loadDocument(env Env, named string) (*document, error) {
 		return &document{}, nil
 	}
 	// The file defines commands to run, so no one else may be able to write it.
-	if foreign, ok := errors.AsType[*owned.Error](owned.Check(path)); ok {
+	if foreign, ok := errors.AsType[*statefile.OwnerError](statefile.CheckOwner(path)); ok {
 		return nil, &Error{Where: foreign.Path, What: foreign.What, Hint: foreign.Fix}
 	}
 	data, err := os.ReadFile(path)
@@ -291,7 +292,7 @@ func keyHint(key string, valid []string) string {
 	if meant := keysMeant[key]; slices.Contains(valid, meant) {
 		key = meant
 	}
-	return phrase.Hint(key, valid)
+	return humanize.Hint(key, valid)
 }
 
 // schemaStep goes one key down in the schema. It returns nil and the valid keys when there is no such key.

@@ -7,21 +7,20 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/internal/recent"
-
 	"github.com/galeratop/galeratop/diagnosis/bottleneck"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/diagnosis/group"
+	"github.com/galeratop/galeratop/diagnosis/internal/recent"
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Diagnosis runs the rules on successive snapshots. It is deterministic: the same snapshots give the same findings. It
@@ -241,7 +240,7 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 			}
 			d.emit(model.Event{
 				At: now, Kind: model.EventCleared, Level: level, Nodes: x.Nodes, Rule: x.Rule, Peak: x.peak,
-				Text: word + phrase.Span(now.Sub(x.Since)) + ": " + x.peakTitle, Lasted: now.Sub(x.Since),
+				Text: word + humanize.Span(now.Sub(x.Since)) + ": " + x.peakTitle, Lasted: now.Sub(x.Since),
 			})
 		}
 	}
@@ -353,15 +352,15 @@ func countByLevel(all []model.Finding) string {
 	}
 	var parts []string
 	if warnings > 0 {
-		parts = append(parts, phrase.Count(warnings, "warning"))
+		parts = append(parts, humanize.Count(warnings, "warning"))
 	}
 	if notices := len(heard(all)) - warnings; notices > 0 {
-		parts = append(parts, phrase.Count(notices, "notice"))
+		parts = append(parts, humanize.Count(notices, "notice"))
 	}
 	if silenced := len(all) - len(heard(all)); silenced > 0 {
 		parts = append(parts, fmt.Sprintf("%d silenced", silenced))
 	}
-	return phrase.And(parts)
+	return humanize.And(parts)
 }
 
 // countOthers describes the findings after the first, or returns "". Notices must not look like problems, so they are
@@ -377,7 +376,7 @@ func countOthers(all []model.Finding) string {
 	case problems > 0:
 		return fmt.Sprintf("+%d more", problems)
 	case rest > 0:
-		return "+" + phrase.Count(rest, "notice")
+		return "+" + humanize.Count(rest, "notice")
 	}
 	return ""
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // episodes tracks flow control and state transfers, to report each with its duration when it ends.
@@ -67,7 +67,7 @@ func (e *episodes) followFlow(d *Diagnosis, s *model.Snapshot) {
 	e.flow = nil
 	by := "an unknown node"
 	if len(x.brakes) > 0 {
-		by = phrase.Some(slices.Sorted(maps.Keys(x.brakes)))
+		by = humanize.Some(slices.Sorted(maps.Keys(x.brakes)))
 	}
 	level, lasted := model.LevelNotice, x.last.Sub(x.from)
 	if x.worst >= load.HeavyPauses {
@@ -76,7 +76,7 @@ func (e *episodes) followFlow(d *Diagnosis, s *model.Snapshot) {
 	d.emit(model.Event{
 		At: s.At, Kind: model.EventFlow, Level: level, Lasted: lasted, Nodes: slices.Sorted(maps.Keys(x.ids)),
 		Text: fmt.Sprintf("flow control ended after %s: writers paused for %s, at worst %s of the time, by %s",
-			phrase.Span(lasted), phrase.Span(x.held), phrase.Percent(x.worst), by),
+			humanize.Span(lasted), humanize.Span(x.held), humanize.Percent(x.worst), by),
 	})
 }
 
@@ -125,7 +125,7 @@ func transferEnded(s *model.Snapshot, t transferEpisode) model.Event {
 	}
 	e.Text = fmt.Sprintf("%s from %s to %s ended", kind, t.Donor, t.Joiner)
 	if e.Lasted >= time.Second { // if seen only once, its duration is unknown
-		e.Text += " after " + phrase.Span(e.Lasted)
+		e.Text += " after " + humanize.Span(e.Lasted)
 	}
 	if n := s.Node(t.JoinerID); n != nil {
 		switch state := n.Status().State(); {

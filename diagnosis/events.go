@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // eventsKept bounds how many events a snapshot carries.
@@ -87,16 +87,16 @@ func (d *Diagnosis) emitViews(at time.Time, views map[groupView][]*model.Node) {
 	for _, view := range slices.SortedFunc(maps.Keys(views), groupView.compare) {
 		nodes := views[view]
 		e := model.Event{At: at, Kind: model.EventView, Level: model.LevelNotice, Nodes: rule.IDs(nodes)}
-		verb, component := phrase.Agree(len(nodes), "sees", "see"), view.status+" component"
+		verb, component := humanize.Agree(len(nodes), "sees", "see"), view.status+" component"
 		if s := nodes[0].Status(); s.State() == model.StateJoining { // a joiner reports non-Primary until it has joined
-			verb = phrase.Agree(len(nodes), "joins", "join")
+			verb = humanize.Agree(len(nodes), "joins", "join")
 			if view.status == model.NonPrimary {
 				component = "component"
 			}
 		} else if !s.InPrimary() {
 			e.Level = model.LevelWarning
 		}
-		e.Text = fmt.Sprintf("%s %s a %s of %d, conf_id %s", phrase.Some(rule.NodeNames(nodes)), verb, component, view.size, view.confID)
+		e.Text = fmt.Sprintf("%s %s a %s of %d, conf_id %s", humanize.Some(rule.NodeNames(nodes)), verb, component, view.size, view.confID)
 		d.emit(e)
 	}
 }

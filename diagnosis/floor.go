@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // atLeastTheState raises a mild verdict while a member is out of service. The finding about that takes some snapshots
@@ -77,7 +77,7 @@ func withLateLists(s *model.Snapshot, h model.Headline) model.Headline {
 	})
 	if len(late) > 0 {
 		h.Level = max(h.Level, model.LevelNotice)
-		h.Text += "; the process list is late on " + phrase.Some(rule.NodeNames(late))
+		h.Text += "; the process list is late on " + humanize.Some(rule.NodeNames(late))
 	}
 	return h
 }

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -32,7 +32,7 @@ func importing(holder model.Process, more change) change {
 }
 
 func TestAdviceFollowsWhatIsShown(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	commits := model.Process{Command: "Query", State: "Freeing items", Query: "INSERT INTO t VALUES (1)"}
 	drops := model.Process{Command: "Query", State: threads.Isolated, Query: "DROP TABLE t"}
 	killed := commits

@@ -7,10 +7,10 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // tally counts the nodes of a snapshot by role and state.
@@ -100,7 +100,7 @@ func withAwaited(s *model.Snapshot, h model.Headline) model.Headline {
 		return h
 	}
 	h.Level = max(h.Level, model.LevelNotice)
-	h.Text += "; connecting to " + phrase.Some(lookup.Names(awaited))
+	h.Text += "; connecting to " + humanize.Some(lookup.Names(awaited))
 	return h
 }
 
@@ -118,7 +118,7 @@ func headline(s *model.Snapshot) model.Headline {
 	case t.galera == 0:
 		return model.Headline{Level: model.LevelWarning, Text: "no Galera here: the server answers, but wsrep is not running"}
 	case t.primaries == 0:
-		return model.Headline{Level: model.LevelCritical, Text: "no Primary Component, " + phrase.Count(t.up, "node") + " non-Primary"}
+		return model.Headline{Level: model.LevelCritical, Text: "no Primary Component, " + humanize.Count(t.up, "node") + " non-Primary"}
 	case t.primaries > 1:
 		return model.Headline{Level: model.LevelCritical, Text: fmt.Sprintf("%d Primary Components at once", t.primaries)}
 	}
@@ -152,25 +152,25 @@ func (t *tally) withAbsent(s *model.Snapshot, text string) string {
 }
 
 func (t *tally) describe(arbitrators int) string {
-	text := fmt.Sprintf("%d of %s Synced, Primary", t.synced, phrase.Count(t.total, "node"))
+	text := fmt.Sprintf("%d of %s Synced, Primary", t.synced, humanize.Count(t.total, "node"))
 	var beside []string
 	if arbitrators > 0 {
-		beside = append(beside, phrase.Count(arbitrators, "arbitrator"))
+		beside = append(beside, humanize.Count(arbitrators, "arbitrator"))
 	}
 	if t.replicas > 0 {
-		beside = append(beside, phrase.Count(t.replicas, "asynchronous replica")+t.notChecked())
+		beside = append(beside, humanize.Count(t.replicas, "asynchronous replica")+t.notChecked())
 	}
 	if t.origins > 0 {
-		beside = append(beside, phrase.Count(t.origins, "source")+" outside")
+		beside = append(beside, humanize.Count(t.origins, "source")+" outside")
 	}
 	if len(t.linked) > 0 {
-		beside = append(beside, phrase.Agree(len(t.linked), "cluster", "clusters")+" "+phrase.And(t.linked)+" linked")
+		beside = append(beside, humanize.Agree(len(t.linked), "cluster", "clusters")+" "+humanize.And(t.linked)+" linked")
 	}
 	if len(beside) > 0 {
-		text += ", with " + phrase.And(beside)
+		text += ", with " + humanize.And(beside)
 	}
 	if len(t.strangers) > 0 {
-		text += "; " + phrase.Some(t.strangers) + " not accepted yet"
+		text += "; " + humanize.Some(t.strangers) + " not accepted yet"
 	}
 	return text
 }
@@ -180,7 +180,7 @@ func (t *tally) notChecked() string {
 	case 0:
 		return ""
 	case t.replicas:
-		return " that " + phrase.Agree(t.unchecked, "was", "were") + " not checked"
+		return " that " + humanize.Agree(t.unchecked, "was", "were") + " not checked"
 	}
 	return fmt.Sprintf(" (%d not checked)", t.unchecked)
 }
@@ -244,11 +244,11 @@ func (c *topology) addReplica(s *model.Snapshot, n *model.Node) {
 // describeRootless describes a topology in which every known source is also a replica.
 func (c *topology) describeRootless() string {
 	if len(c.ring) < 2 {
-		return phrase.Some(c.replicas) + " " + phrase.Agree(len(c.replicas), "replicates", "replicate") + " from " + phrase.Some(c.follows)
+		return humanize.Some(c.replicas) + " " + humanize.Agree(len(c.replicas), "replicates", "replicate") + " from " + humanize.Some(c.follows)
 	}
-	text := phrase.Some(c.ring) + " replicate from one another"
+	text := humanize.Some(c.ring) + " replicate from one another"
 	if rest := len(c.replicas) - len(c.ring); rest > 0 {
-		text += " and feed " + phrase.Count(rest, "replica")
+		text += " and feed " + humanize.Count(rest, "replica")
 	}
 	return text
 }
@@ -259,7 +259,7 @@ func withoutCluster(s *model.Snapshot) model.Headline {
 	if h, ok := groupReplication(s); ok && len(c.replicas) == 0 && c.unwatched == 0 && len(c.silent) == 0 {
 		return h
 	}
-	text := phrase.Some(c.sources) + " " + phrase.Agree(len(c.sources), "feeds", "feed") + " " + phrase.Count(len(c.replicas), "replica")
+	text := humanize.Some(c.sources) + " " + humanize.Agree(len(c.sources), "feeds", "feed") + " " + humanize.Count(len(c.replicas), "replica")
 	switch {
 	case len(c.replicas) == 0 && c.denied != "":
 		return model.Headline{Level: model.LevelWarning, Text: c.denied + ": replication cannot be read" + c.grant}
@@ -270,14 +270,14 @@ func withoutCluster(s *model.Snapshot) model.Headline {
 	}
 	text += describeLag(c.late)
 	if c.delayed > 0 {
-		text += ", " + phrase.Int(int64(c.delayed)) + " delayed on purpose"
+		text += ", " + humanize.Int(int64(c.delayed)) + " delayed on purpose"
 	}
 	text += replication.NotReached(s)
 	if len(c.replicas) > 0 && c.unwatched > 0 {
-		text += "; " + phrase.Int(int64(c.unwatched)) + " more " + phrase.Agree(c.unwatched, "is", "are") + " not watched here"
+		text += "; " + humanize.Int(int64(c.unwatched)) + " more " + humanize.Agree(c.unwatched, "is", "are") + " not watched here"
 	}
 	if len(c.silent) > 0 {
-		return model.Headline{Level: model.LevelWarning, Text: text + "; no answer from " + phrase.Some(c.silent)}
+		return model.Headline{Level: model.LevelWarning, Text: text + "; no answer from " + humanize.Some(c.silent)}
 	}
 	return model.Headline{Level: model.LevelOK, Text: text}
 }
@@ -290,11 +290,11 @@ func describeLag(late model.Oldest) string {
 	case !late.Lag().Known:
 		return ""
 	case late.AtLeast():
-		return ", at least " + phrase.Span(lag) + " behind"
+		return ", at least " + humanize.Span(lag) + " behind"
 	case lag == 0:
 		return ", no lag"
 	}
-	return ", at most " + phrase.Span(lag) + " behind"
+	return ", at most " + humanize.Span(lag) + " behind"
 }
 
 // groupReplication describes members of MySQL Group Replication, as the first of them sees the group.
@@ -312,9 +312,9 @@ func groupReplication(s *model.Snapshot) (h model.Headline, ok bool) {
 			others = append(others, m.Name()+" is "+m.State)
 		}
 	}
-	h = model.Headline{Level: model.LevelOK, Text: fmt.Sprintf("MySQL Group Replication: %d of %s ONLINE", online, phrase.Count(len(group), "member"))}
+	h = model.Headline{Level: model.LevelOK, Text: fmt.Sprintf("MySQL Group Replication: %d of %s ONLINE", online, humanize.Count(len(group), "member"))}
 	if len(others) > 0 {
-		h.Level, h.Text = model.LevelWarning, h.Text+"; "+phrase.Some(others)
+		h.Level, h.Text = model.LevelWarning, h.Text+"; "+humanize.Some(others)
 	}
 	return h, true
 }
@@ -324,10 +324,10 @@ func unlinked(s *model.Snapshot, unwatched int) string {
 	nodes := slices.DeleteFunc(slices.Clone(s.Nodes), (*model.Node).RegisteredOnly)
 	n := nodes[0]
 	if i := slices.IndexFunc(nodes, func(n *model.Node) bool { return s.Unwatched(n) > 0 }); i >= 0 {
-		return nodes[i].Name + " feeds " + phrase.Count(unwatched, "replica") + " that " + phrase.Agree(unwatched, "is", "are") + " not watched here"
+		return nodes[i].Name + " feeds " + humanize.Count(unwatched, "replica") + " that " + humanize.Agree(unwatched, "is", "are") + " not watched here"
 	}
 	if len(nodes) > 1 {
-		return phrase.Count(len(nodes), "server") + " without replication"
+		return humanize.Count(len(nodes), "server") + " without replication"
 	}
 	what := "no replication"
 	if n.LeftGroup() {
@@ -344,5 +344,5 @@ func anyOf(n int) string {
 	if n == 1 {
 		return "the only known node"
 	}
-	return "any of " + phrase.Count(n, "node")
+	return "any of " + humanize.Count(n, "node")
 }

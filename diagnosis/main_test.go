@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	cmdline "flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,13 +18,10 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
+	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-
-	cmdline "flag"
-
-	"github.com/galeratop/galeratop/internal/testkit/agree"
 )
 
 var update = cmdline.Bool("update", false, "rewrite the golden files of findings and titles")
@@ -35,7 +33,7 @@ var examples = filepath.Join("..", "testdata", "findings.json")
 var optional bool
 
 func randomRounds(yield func(int) bool) {
-	for round := 0; round < short.Count(200) && yield(round); round++ {
+	for round := 0; round < testkit.ShortCount(200) && yield(round); round++ {
 		optional = round+1 >= 25
 	}
 	optional = false

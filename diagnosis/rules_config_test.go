@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // onAllNodes applies a change meant for db2 to all three nodes.
@@ -161,7 +161,7 @@ func TestNamesAreJoinedAsPeopleDo(t *testing.T) {
 	for want, names := range map[string][]string{
 		"a": {"a"}, "a and b": {"a", "b"}, "a, b, c and d": {"a", "b", "c", "d"}, "a, b, c and 2 more": {"a", "b", "c", "d", "e"},
 	} {
-		if got := phrase.Some(names); got != want {
+		if got := humanize.Some(names); got != want {
 			t.Errorf("%q, not %q", got, want)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/group"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -221,7 +221,7 @@ func (h *healthy) isTrue(f *model.Finding) bool {
 }
 
 func TestRoutineOperationRaisesNoFalseAlarm(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	raised := map[string]int{}
 	for round := range randomRounds {
 		h := newHealthy(rand.New(rand.NewPCG(uint64(round), 77)))
@@ -244,7 +244,7 @@ func TestRoutineOperationRaisesNoFalseAlarm(t *testing.T) {
 // The same cluster, until a member is cut off and bootstrapped: the alarm must
 // come through the same skew, and within seconds.
 func TestASplitIsFoundDuringRoutineOperation(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	for round := range randomRounds {
 		h := newHealthy(rand.New(rand.NewPCG(uint64(round), 78)))
 		h.garbd = false

@@ -7,9 +7,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/group"
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // latencies is wsrep_evs_repl_latency, sampled every second while a peer lost 25% of its packets (MariaDB 10.11, Galera
@@ -89,7 +89,7 @@ func TestTheNodeWhomTheOthersCallLateIsNamed(t *testing.T) {
 func TestADistantSiteIsNoBadLink(t *testing.T) {
 	var rows []string
 	for i := range 12 {
-		rows = append(rows, "0.09/0.11/0.2/0.01/"+phrase.Int(int64(100+20*i)))
+		rows = append(rows, "0.09/0.11/0.2/0.01/"+humanize.Int(int64(100+20*i)))
 	}
 	s, _ := watchLink(rows, nil)
 	if f := findingOf(s, "latency"); f == nil || f.Level != model.LevelNotice || f.Rivals != nil || !LeadOf(s.Findings).AfterState {

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // notJudged is the id of the finding about a panic. It is none of Rules and is tracked apart from their findings, since
@@ -123,7 +123,7 @@ func (d *Diagnosis) emitPanics(now time.Time, earlier []model.Finding) {
 		if indexOf(d.panics, f.ID()) < 0 {
 			d.emit(model.Event{
 				At: now, Kind: model.EventCleared, Rule: f.Rule, Peak: f.Level, Lasted: now.Sub(f.Since),
-				Text: "over after " + phrase.Span(now.Sub(f.Since)) + ": " + f.Title,
+				Text: "over after " + humanize.Span(now.Sub(f.Since)) + ": " + f.Title,
 			})
 		}
 	}

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // blindSpots are what a server may not tell. Those that leave no verdict at all are findings instead.
@@ -90,7 +90,7 @@ func Caveats(s *model.Snapshot) []string {
 	counted := fmt.Sprintf("%s%s and %d more", start, first.What, len(names)-1)
 	steps := mainSteps(s, len(names))
 	if steps == "" {
-		return []string{start + strings.Join(names, ", "), start + phrase.Some(names), counted}
+		return []string{start + strings.Join(names, ", "), start + humanize.Some(names), counted}
 	}
 	short := fmt.Sprintf("%s%d things; %s", start, len(names), steps)
 	return []string{start + strings.Join(names, ", ") + "; " + steps, short + "; see galeratop doctor", short}

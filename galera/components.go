@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera/internal/mesh"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Components groups the reachable nodes into components, Primary ones first, then by size; the order of nodes does not
@@ -48,7 +48,7 @@ func components(nodes []*model.Node, links []model.PeerLink) []model.Component {
 
 func compareComponents(a, b model.Component) int {
 	return cmp.Or(lists.FalseFirst(b.Primary, a.Primary), len(b.Nodes)-len(a.Nodes),
-		phrase.CompareNatural(slices.Min(a.Nodes), slices.Min(b.Nodes)))
+		humanize.CompareNatural(slices.Min(a.Nodes), slices.Min(b.Nodes)))
 }
 
 // reportedView is a view as nodes report it, or several overlapping views merged.

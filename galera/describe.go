@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // DescribeTrend summarises a trend, such as "empty in 8s"; it returns "" if the trend is unknown.
@@ -15,7 +15,7 @@ func DescribeTrend(t model.Trend) string {
 	case t.Empty.Known && t.Empty.V == 0:
 		return "empty"
 	case t.Empty.Known && t.Empty.V <= (7*24*time.Hour).Seconds():
-		return "empty in " + phrase.Span(time.Duration(math.Ceil(t.Empty.V))*time.Second)
+		return "empty in " + humanize.Span(time.Duration(math.Ceil(t.Empty.V))*time.Second)
 	case t.Hovers:
 		return "steady"
 	case t.Growth.Known:
@@ -30,5 +30,5 @@ func DescribeCopying(c *model.Copying) string {
 	if !known {
 		return "unknown: servers do not report it, and their hosts did not (host_command)"
 	}
-	return fmt.Sprintf("%s of about %s, %s a second, about %s left", phrase.Bytes(c.Bytes.V), phrase.Bytes(c.Whole.V), phrase.Bytes(int64(c.Pace.V)), phrase.Roughly(left))
+	return fmt.Sprintf("%s of about %s, %s a second, about %s left", humanize.Bytes(c.Bytes.V), humanize.Bytes(c.Whole.V), humanize.Bytes(int64(c.Pace.V)), humanize.Roughly(left))
 }

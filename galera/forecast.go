@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Joiner describes a node that is about to start or restart.
@@ -118,7 +118,7 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	if g.head >= 0 && at > g.head && !inGroup {
 		f.Kind = ProspectImpossible
 		f.Ahead = at - g.head
-		f.Why = fmt.Sprintf("it is %s ahead of the group, and Galera aborts a node that would reverse history", phrase.Count(int(at-g.head), "write-set"))
+		f.Why = fmt.Sprintf("it is %s ahead of the group, and Galera aborts a node that would reverse history", humanize.Count(int(at-g.head), "write-set"))
 		return
 	}
 	if !ok {
@@ -190,7 +190,7 @@ func (f *JoinForecast) withoutISTDonor(s *model.Snapshot, g *Group, j *Joiner, f
 	}
 	why := "the members that have the missing write-sets are not Synced"
 	if passed > 0 {
-		why = "the group's gcache has moved past it by " + phrase.Count(int(passed), "write-set")
+		why = "the group's gcache has moved past it by " + humanize.Count(int(passed), "write-set")
 	}
 	f.bySST(s, g, j, why)
 }
@@ -258,7 +258,7 @@ func unqueriedMembers(s *model.Snapshot, without string) []string {
 	for i := range s.Components {
 		c := &s.Components[i]
 		if extra := c.Size.Or(0) - int64(len(c.Nodes)+len(c.Silent)+c.Arbitrators); c.Primary && extra > 0 {
-			out = append(out, phrase.Count(int(extra), "member")+" of the group unknown here")
+			out = append(out, humanize.Count(int(extra), "member")+" of the group unknown here")
 		}
 	}
 	return out
@@ -320,11 +320,11 @@ func (f *JoinForecast) Describe(s *model.Snapshot) string {
 	if n := s.Node(f.Donor); n != nil {
 		from = " from " + n.Name
 	} else if len(f.candidates) > 1 {
-		from = " from " + phrase.Or(lookup.Names(f.candidates))
+		from = " from " + humanize.Or(lookup.Names(f.candidates))
 	}
 	switch f.Kind {
 	case ProspectIST:
-		text := "IST" + from + ": it lacks " + phrase.Count(int(f.Lacks.V), "write-set") + ", " + f.margin()
+		text := "IST" + from + ": it lacks " + humanize.Count(int(f.Lacks.V), "write-set") + ", " + f.margin()
 		if f.Apart != "" {
 			text += "; but " + f.Apart
 		}
@@ -332,10 +332,10 @@ func (f *JoinForecast) Describe(s *model.Snapshot) string {
 	case ProspectSST:
 		text := "SST" + from + ": " + f.Why
 		if f.Size.Known {
-			text += ", " + phrase.Bytes(f.Size.V) + " to copy"
+			text += ", " + humanize.Bytes(f.Size.V) + " to copy"
 		}
 		if f.Takes > 0 {
-			text += ", about " + phrase.Roughly(f.Takes) + " at the speed of the last copy"
+			text += ", about " + humanize.Roughly(f.Takes) + " at the speed of the last copy"
 		}
 		return text
 	case ProspectImpossible:
@@ -360,9 +360,9 @@ func (f *JoinForecast) margin() string {
 	case f.Rate.Known && !f.Full && f.Span < time.Minute: // only how long the cache has been filling
 		return "and an IST stays possible until the gcache is full"
 	case f.Rate.Known:
-		return "and an IST stays possible for " + least + phrase.Roughly(f.Span) + " at the current write rate"
+		return "and an IST stays possible for " + least + humanize.Roughly(f.Span) + " at the current write rate"
 	}
-	return "and an IST stays possible for " + least + phrase.Count(int(f.Left.V), "write-set")
+	return "and an IST stays possible for " + least + humanize.Count(int(f.Left.V), "write-set")
 }
 
 // GroupRate returns the highest rate of write-sets a second that any member reports. Time paused by flow control is

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const ownHistory, foreignHistory = "11111111-1111-1111-1111-111111111111", "22222222-2222-2222-2222-222222222222"
@@ -198,7 +198,7 @@ func TestTwoPrimaryComponentsCannotBeForecast(t *testing.T) {
 
 func TestBytesAreFormatted(t *testing.T) {
 	for n, want := range map[int64]string{1: "1 byte", 1000: "1,000 bytes", 1 << 20: "1.0 MiB", 34 << 30: "34 GiB", 1 << 62: "4096 PiB"} {
-		if got := phrase.Bytes(n); got != want {
+		if got := humanize.Bytes(n); got != want {
 			t.Errorf("%d is %q", n, got)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // labels are the replacements for a name that is not unique, best first. They are addresses because those are known
@@ -29,7 +29,7 @@ func tellApart(nodes []*model.Node) {
 		for _, n := range shared {
 			n.SharedName, n.Name = n.OwnName(), label(n, nodes)
 		}
-		slices.SortStableFunc(nodes, func(a, b *model.Node) int { return phrase.CompareNatural(a.Name, b.Name) })
+		slices.SortStableFunc(nodes, func(a, b *model.Node) int { return humanize.CompareNatural(a.Name, b.Name) })
 	}
 }
 

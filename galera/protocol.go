@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Compatibility is whether a node supports a group's protocols.
@@ -87,9 +87,9 @@ func buildsOf(nodes []*model.Node) string {
 	}
 	words := make([]string, len(builds.Keys))
 	for i, build := range builds.Keys {
-		words[i] = build + " on " + phrase.Some(builds.Of[build])
+		words[i] = build + " on " + humanize.Some(builds.Of[build])
 	}
-	return phrase.Some(words)
+	return humanize.Some(words)
 }
 
 // RejoinWarning returns a warning if a running node could not rejoin without an upgrade, because the group switches to

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // quorumOf returns nil for a non-Primary component, or if the known weights contradict its total.
@@ -42,7 +42,7 @@ func linksDown(q *model.Quorum, links []model.PeerLink) (down [][2]string) {
 
 // byName sorts votes naturally, arbitrators last.
 func byName(a, b model.Vote) int {
-	return cmp.Or(lists.FalseFirst(a.Arbitrator, b.Arbitrator), phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
+	return cmp.Or(lists.FalseFirst(a.Arbitrator, b.Arbitrator), humanize.CompareNatural(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 }
 
 // votesOf returns the members' votes, and the indices of those whose weight was not read.

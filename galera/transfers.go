@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -216,11 +216,11 @@ func (w Window) Describe() string {
 	}
 	switch {
 	case w.Endless:
-		return "no writes now: IST covers " + bound + phrase.Count(int(w.Writesets), "write-set")
+		return "no writes now: IST covers " + bound + humanize.Count(int(w.Writesets), "write-set")
 	case w.Rate.Known:
-		return "IST still works after a stop of " + bound + phrase.Roughly(w.Span)
+		return "IST still works after a stop of " + bound + humanize.Roughly(w.Span)
 	}
-	return "IST still works after a stop of " + bound + phrase.Count(int(w.Writesets), "write-set")
+	return "IST still works after a stop of " + bound + humanize.Count(int(w.Writesets), "write-set")
 }
 
 // Windows returns the IST window of each Synced node that has a donor, at the given rate in write-sets per second.

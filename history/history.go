@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 type metricQuery struct {
@@ -95,5 +95,5 @@ func (s *Server) noMatchError(ctx context.Context, until time.Time) error {
 		return errors.New("it has no metrics of mysqld_exporter")
 	}
 	slices.Sort(names)
-	return errors.New("it has none of these nodes, only " + phrase.Some(names))
+	return errors.New("it has none of these nodes, only " + humanize.Some(names))
 }

@@ -15,8 +15,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -106,7 +106,7 @@ func TestACrashCostsOnlyTheLastPartAndTheRecordingGoesOn(t *testing.T) {
 		t.Fatal(err)
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
-	for range short.Count(100) {
+	for range testkit.ShortCount(100) {
 		path, cut := filepath.Join(t.TempDir(), "cut.gtr"), 1+rng.IntN(len(whole)-1)
 		if err := os.WriteFile(path, whole[:cut], 0o600); err != nil {
 			t.Fatal(err)

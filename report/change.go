@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/schema"
 )
@@ -141,8 +141,8 @@ func (r *Report) forecastDisks(since time.Time, grown int64) []model.Finding {
 			Rule: k.ID, About: f.Node, Level: k.Level, Kind: model.KindForecast, Why: k.Why,
 			Title: "The disk of " + f.Node + " will be full around " + r.At.Add(time.Duration(left)).Format(time.DateOnly),
 			Evidence: []model.Evidence{
-				{Node: f.Node, Variable: "free", Value: phrase.Bytes(f.Bytes)},
-				{Variable: "daily growth of all tables", Value: phrase.Bytes(int64(float64(grown) / span.Hours() * 24))},
+				{Node: f.Node, Variable: "free", Value: humanize.Bytes(f.Bytes)},
+				{Variable: "daily growth of all tables", Value: humanize.Bytes(int64(float64(grown) / span.Hours() * 24))},
 			},
 			Do: []string{"Add space, or delete old rows in small batches. Binary logs and temporary files take space too."},
 		})

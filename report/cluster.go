@@ -5,22 +5,22 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // topology describes fault tolerance, running state transfers and replication links.
 func topology(s *model.Snapshot) (out []string) {
 	for i := range s.Components {
 		c := &s.Components[i]
-		text := phrase.Count(int(c.Size.V), "member")
+		text := humanize.Count(int(c.Size.V), "member")
 		switch q := c.Quorum; {
 		case !c.Primary:
 			text = "Without quorum: " + text
 		case q == nil:
 			text = "A Primary Component of " + text + ", whose weights are unknown"
 		default:
-			text = fmt.Sprintf("A Primary Component of %s, with a weight of %d, survives %s at once", text, q.Total, phrase.Number(q.Crashes, "crash", "crashes"))
+			text = fmt.Sprintf("A Primary Component of %s, with a weight of %d, survives %s at once", text, q.Total, humanize.Number(q.Crashes, "crash", "crashes"))
 			if q.EvenSplit {
 				text += ", but not an even split"
 			}
@@ -71,7 +71,7 @@ func (r *Report) Figures() [][]string {
 			rows[0] = append(rows[0], f.Node)
 		}
 	}
-	slices.SortFunc(rows[0][1:], phrase.CompareNatural)
+	slices.SortFunc(rows[0][1:], humanize.CompareNatural)
 	for _, f := range r.Checked.Figures {
 		i := slices.IndexFunc(rows, func(row []string) bool { return row[0] == f.Variable })
 		if i < 0 {

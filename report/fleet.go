@@ -10,7 +10,7 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Fleet is one page about several clusters.
@@ -38,7 +38,7 @@ func (r *Ranked) backupAge() string {
 	if r.Report == nil || r.Report.BackupEnded.IsZero() {
 		return "unknown"
 	}
-	return phrase.Roughly(max(r.Report.At.Sub(r.Report.BackupEnded), 0)) + " ago"
+	return humanize.Roughly(max(r.Report.At.Sub(r.Report.BackupEnded), 0)) + " ago"
 }
 
 const (

@@ -11,8 +11,8 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/servers"
 )
 
@@ -60,7 +60,7 @@ func (r *Report) htmlVerdict() g.Node {
 		h.P(h.Class("verdict "+r.shownLevel().String()), g.Text(r.Summary())),
 		htmlFirst("Do first", r.First()),
 		table("Nodes", "", g.Group{heads("", "node", "version", "state"), heads("number", "up")}, g.Map(r.Nodes, func(n Node) g.Node {
-			return h.Tr(rowHead(n.Name), textCell(n.Version), textCell(n.State), h.Td(h.Class("number"), g.If(n.Uptime > 0, g.Text(phrase.Roughly(n.Uptime)))))
+			return h.Tr(rowHead(n.Name), textCell(n.Version), textCell(n.State), h.Td(h.Class("number"), g.If(n.Uptime > 0, g.Text(humanize.Roughly(n.Uptime)))))
 		})),
 		g.If(len(r.Topology) > 0, h.Ul(items(r.Topology))),
 		g.If(len(r.Backups) > 0, h.Ul(items(r.Backups))),
@@ -121,7 +121,7 @@ func (r *Report) htmlSizes() g.Node {
 	const title = "Largest tables"
 	sizes := r.Largest(largest)
 	rows := g.Map(sizes, func(s Size) g.Node {
-		return h.Tr(rowHead(s.Table), barCell(s.Bytes, sizes[0].Bytes), numberCell(s.Bytes, phrase.Bytes(s.Bytes)), numberCell(s.Rows, phrase.Int(s.Rows)))
+		return h.Tr(rowHead(s.Table), barCell(s.Bytes, sizes[0].Bytes), numberCell(s.Bytes, humanize.Bytes(s.Bytes)), numberCell(s.Rows, humanize.Int(s.Rows)))
 	})
 	return section(title, table(title, "sortable", g.Group{heads("", "table", "share of the largest"), heads("number", "size", "est. rows")}, rows))
 }
@@ -130,8 +130,8 @@ func (r *Report) htmlQueries() g.Node {
 	const title = "Costliest statements"
 	rows := g.Map(r.Checked.Queries, func(q servers.Query) g.Node {
 		read := q.Examined / max(q.Calls, 1)
-		return h.Tr(numberCell(q.Share, phrase.Percent(q.Share)), numberCell(q.Calls, phrase.Int(q.Calls)), numberCell(int64(q.Average()), phrase.Millis(q.Average().Seconds())),
-			numberCell(read, phrase.Int(read)), h.Td(literal(q.Text), g.Map(q.Advice, aside), g.Map(q.Plan, aside)))
+		return h.Tr(numberCell(q.Share, humanize.Percent(q.Share)), numberCell(q.Calls, humanize.Int(q.Calls)), numberCell(int64(q.Average()), humanize.Millis(q.Average().Seconds())),
+			numberCell(read, humanize.Int(read)), h.Td(literal(q.Text), g.Map(q.Advice, aside), g.Map(q.Plan, aside)))
 	})
 	return section(title, h.P(dim("On all nodes together, since their last reset.")),
 		table(title, "sortable", g.Group{heads("number", "time", "calls", "average", "rows read/call"), heads("", "statement")}, rows))
@@ -144,7 +144,7 @@ func (r *Report) htmlSince() g.Node {
 		h.Ul(
 			g.Map(c.Gone, func(f model.Finding) g.Node { return h.Li(h.Class("ok"), g.Text("gone: "+f.Title)) }),
 			g.Map(c.Growth, func(t Growth) g.Node {
-				return h.Li(g.Textf("%s grew by %s to %s", t.Table, phrase.Bytes(t.Bytes), phrase.Bytes(t.Now)))
+				return h.Li(g.Textf("%s grew by %s to %s", t.Table, humanize.Bytes(t.Bytes), humanize.Bytes(t.Now)))
 			}),
 			g.Map(c.Trends, func(t Trend) g.Node { return h.Li(g.Text(t.Summary()+": "), literal(t.Text)) })),
 		g.If(len(c.Incidents) > 0, g.Group{

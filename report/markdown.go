@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // largest is how many tables are listed by size.
@@ -20,7 +20,7 @@ func (r *Report) Markdown(out io.Writer) error {
 	r.markdownFirst(&b)
 	b.WriteString("\n| node | version | state | up |\n|---|---|---|---|\n")
 	for _, n := range r.Nodes {
-		row(&b, n.Name, n.Version, n.State, phrase.Roughly(n.Uptime))
+		row(&b, n.Name, n.Version, n.State, humanize.Roughly(n.Uptime))
 	}
 	bullets(&b, r.Topology)
 	bullets(&b, r.Backups)
@@ -49,14 +49,14 @@ func (r *Report) Markdown(out io.Writer) error {
 	if sizes := r.Largest(largest); len(sizes) > 0 {
 		b.WriteString("\n## Largest tables\n\n| table | size | est. rows |\n|---|--:|--:|\n")
 		for _, s := range sizes {
-			row(&b, s.Table, phrase.Bytes(s.Bytes), phrase.Int(s.Rows))
+			row(&b, s.Table, humanize.Bytes(s.Bytes), humanize.Int(s.Rows))
 		}
 	}
 	if len(r.Checked.Queries) > 0 {
 		b.WriteString("\n## Costliest statements\n\n| time | calls | average | rows read/call | statement | plan |\n|--:|--:|--:|--:|---|---|\n")
 		for i := range r.Checked.Queries {
 			q := &r.Checked.Queries[i]
-			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), phrase.Millis(q.Average().Seconds()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
+			row(&b, humanize.Percent(q.Share), humanize.Int(q.Calls), humanize.Millis(q.Average().Seconds()), humanize.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
 		}
 		r.advice(&b)
 	}
@@ -123,7 +123,7 @@ func (r *Report) since(b *strings.Builder) {
 		fmt.Fprintf(b, "- gone: %s\n", cell(r.Since.Gone[i].Title))
 	}
 	for _, g := range r.Since.Growth {
-		fmt.Fprintf(b, "- %s grew by %s to %s\n", cell(g.Table), phrase.Bytes(g.Bytes), phrase.Bytes(g.Now))
+		fmt.Fprintf(b, "- %s grew by %s to %s\n", cell(g.Table), humanize.Bytes(g.Bytes), humanize.Bytes(g.Now))
 	}
 	for _, t := range r.Since.Trends {
 		fmt.Fprintf(b, "- %s: %s\n", t.Summary(), code(t.Text))

@@ -6,8 +6,8 @@ import (
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func section(title string, content ...g.Node) g.Node {
@@ -35,7 +35,7 @@ func numberCell[T int64 | float64](value T, text string) g.Node {
 }
 
 func barCell(value, most int64) g.Node {
-	return h.Td(h.Data("value", phrase.Int(value)),
+	return h.Td(h.Data("value", humanize.Int(value)),
 		h.SVG(h.Width("160"), h.Height("10"), g.Attr("viewBox", "0 0 100 10"), g.Attr("preserveAspectRatio", "none"), h.Aria("hidden", "true"),
 			g.El("rect", h.Width(fmt.Sprintf("%.1f", 100*float64(value)/float64(max(most, 1)))), h.Height("10"))))
 }

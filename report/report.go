@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/servers"
 )
 
@@ -189,13 +189,13 @@ func (r *Report) Summary() string {
 	for _, f := range slices.Concat(r.Findings, r.Checked.Findings) {
 		counts[f.Level]++
 	}
-	text := phrase.Count(r.Checked.Tables, "table") + " in " + phrase.Count(r.Checked.Schemas, "schema") + ": "
-	text += fmt.Sprintf("%d critical, %s, %s", counts[model.LevelCritical], phrase.Count(counts[model.LevelWarning], "warning"), phrase.Count(counts[model.LevelNotice], "notice"))
+	text := humanize.Count(r.Checked.Tables, "table") + " in " + humanize.Count(r.Checked.Schemas, "schema") + ": "
+	text += fmt.Sprintf("%d critical, %s, %s", counts[model.LevelCritical], humanize.Count(counts[model.LevelWarning], "warning"), humanize.Count(counts[model.LevelNotice], "notice"))
 	if n := counts[model.LevelOK]; n > 0 {
 		text += fmt.Sprintf(", %d silenced", n)
 	}
 	if n := len(r.Checked.Gaps); n > 0 {
-		text += "; " + phrase.Number(n, "thing was", "things were") + " not checked"
+		text += "; " + humanize.Number(n, "thing was", "things were") + " not checked"
 	}
 	if g := r.Checked.Unread(); g != nil {
 		text = "Tables unknown (" + g.Remedy() + "). Read " + text

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/servers"
 )
 
@@ -19,9 +19,9 @@ type Trend struct {
 // Summary describes the change.
 func (t Trend) Summary() string {
 	if t.Before == 0 {
-		return "new among the costliest, " + phrase.Millis(t.Now.Seconds()) + " a call"
+		return "new among the costliest, " + humanize.Millis(t.Now.Seconds()) + " a call"
 	}
-	return "from " + phrase.Millis(t.Before.Seconds()) + " to " + phrase.Millis(t.Now.Seconds()) + " a call"
+	return "from " + humanize.Millis(t.Before.Seconds()) + " to " + humanize.Millis(t.Now.Seconds()) + " a call"
 }
 
 // trends returns the statements that are new among the costliest, or whose mean time changed by over 25%.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"unsafe"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -135,7 +135,7 @@ func (c *term) matchText(text string) bool {
 		return text == c.text || (c.column.derived != nil && strings.EqualFold(text, c.text))
 	}
 	if c.plain != "" {
-		return phrase.ContainsFold(text, c.plain)
+		return humanize.ContainsFold(text, c.plain)
 	}
 	return c.re.MatchString(text)
 }

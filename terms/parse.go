@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Parse parses a filter; empty text matches every thread. Errors are of type *Error.
@@ -191,5 +191,5 @@ func suggestColumn(name string) string {
 	for i := range allColumns {
 		all[i] = allColumns[i].Name
 	}
-	return phrase.Hint(strings.ToLower(name), all)
+	return humanize.Hint(strings.ToLower(name), all)
 }

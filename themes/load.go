@@ -10,9 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/pelletier/go-toml/v2"
 	"github.com/pelletier/go-toml/v2/unstable"
+
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 //go:embed *.toml
@@ -43,7 +44,7 @@ func Load(nameOrPath string) (*Theme, error) {
 	}
 	data, err := embedded.ReadFile(nameOrPath + ".toml")
 	if err != nil {
-		return nil, fmt.Errorf("no theme %q; %s (or give a path ending in .toml)", nameOrPath, phrase.Hint(nameOrPath, Names()))
+		return nil, fmt.Errorf("no theme %q; %s (or give a path ending in .toml)", nameOrPath, humanize.Hint(nameOrPath, Names()))
 	}
 	t, err := Parse(nameOrPath+".toml", data)
 	if err == nil {
@@ -125,7 +126,7 @@ func (t *Theme) set(table, key string, value *unstable.Node) error {
 	}
 	role := slices.Index(roleNames[:], key)
 	if role < 0 {
-		return fmt.Errorf("unknown role %q; %s", key, phrase.Hint(key, roleNames[:]))
+		return fmt.Errorf("unknown role %q; %s", key, humanize.Hint(key, roleNames[:]))
 	}
 	style, err := parseStyle(text)
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
-	"github.com/galeratop/galeratop/phrase"
+
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 var attributes = map[string]func(*Style){
@@ -67,5 +68,5 @@ func parseColour(word string) (color.Color, error) {
 		return ansi.BasicColor(i), nil
 	}
 	words := slices.Concat([]string{"default", "on"}, colourNames, slices.Collect(maps.Keys(attributes)))
-	return nil, fmt.Errorf("%q is neither colour nor attribute; %s", word, phrase.Hint(word, slices.Sorted(slices.Values(words))))
+	return nil, fmt.Errorf("%q is neither colour nor attribute; %s", word, humanize.Hint(word, slices.Sorted(slices.Values(words))))
 }

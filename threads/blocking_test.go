@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -250,7 +250,7 @@ func shuffled(r *rand.Rand, n *model.Node) *model.Node {
 
 func TestEveryWaiterIsInTheForestOnceWhateverTheOrderOfTheInput(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 2))
-	for range short.Count(3000) {
+	for range testkit.ShortCount(3000) {
 		nodes := []*model.Node{randomNode(r, "db1"), randomNode(r, "db2")}
 		trees := Forest(&model.Snapshot{Nodes: nodes})
 		seen := make(map[ThreadKey]int)

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Phase is a thread's stage in replicating or applying a write-set.
@@ -159,7 +159,7 @@ func PhaseOf(state string, system bool) Phase {
 		return PhaseCommitting
 	}
 	for i := range phases {
-		if p := &phases[i]; (system || !p.system) && phrase.ContainsFold(state, p.text) {
+		if p := &phases[i]; (system || !p.system) && humanize.ContainsFold(state, p.text) {
 			return p.phase
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Stall is clients of one node that have stood in the same place for too long.
@@ -54,7 +54,7 @@ var ownStates = []string{"user sleep", "to net", "from net", "to client", "from 
 // patienceFor returns how long threads in a state may stand; nil for ever.
 func patienceFor(p *model.Process) patience {
 	has := func(parts []string) bool {
-		return slices.ContainsFunc(parts, func(part string) bool { return phrase.ContainsFold(p.State, part) })
+		return slices.ContainsFunc(parts, func(part string) bool { return humanize.ContainsFold(p.State, part) })
 	}
 	phase := PhaseOf(p.State, false)
 	switch {
@@ -64,7 +64,7 @@ func patienceFor(p *model.Process) patience {
 		return whileUnclear
 	case Rests(p.State):
 		return nil
-	case phrase.ContainsFold(p.State, "waiting"):
+	case humanize.ContainsFold(p.State, "waiting"):
 		return whileWaiting
 	case has(workStates), RunsDDL(p), lookup.Evaluates(p):
 		return whileWorking

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"

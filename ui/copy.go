@@ -6,8 +6,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
@@ -56,6 +56,6 @@ func copyList(s *console.Console) tea.Cmd {
 		}
 		copied = i
 	}
-	return clipboard.Copy(s, fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, phrase.Count(len(rows)-1, "row")),
+	return clipboard.Copy(s, fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, humanize.Count(len(rows)-1, "row")),
 		b.String())
 }

@@ -3,7 +3,7 @@ package ui
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // The smallest usable screen.

@@ -12,7 +12,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -65,9 +65,9 @@ func widths(line string) (graphemes, wc int) {
 
 func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
 	t.Parallel()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Cleanup(lineWidths.Clear)
-	for _, name := range short.Sample(slices.Sorted(maps.Keys(scenes))) {
+	for _, name := range testkit.ShortSample(slices.Sorted(maps.Keys(scenes))) {
 		s := staticShell(t, scenes[name](), console.Options{Production: true, Demo: "partition"}, 22)
 		overlays := []console.Mode{&helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}
 		for pane := range registry {

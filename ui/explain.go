@@ -8,17 +8,17 @@ import (
 	"strings"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
 	"github.com/galeratop/galeratop/ui/procedures"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // explainMode explains the findings: what each means, its evidence, what to do. It
@@ -245,7 +245,7 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 		case n > 0 && level == int(model.LevelOK):
 			detail = append(detail, fmt.Sprintf("%d silenced", n))
 		case n > 0 && level < int(model.LevelCritical):
-			detail = append(detail, phrase.Count(n, model.Level(level).String()))
+			detail = append(detail, humanize.Count(n, model.Level(level).String()))
 		case n > 0:
 			detail = append(detail, fmt.Sprintf("%d %s", n, model.Level(level)))
 		}

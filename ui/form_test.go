@@ -14,11 +14,11 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/terminal/form"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -77,7 +77,7 @@ func onSmallScreen(t *testing.T, scenario string) (*labScreen, *demo.Cluster) {
 
 // Nothing of such a form scrolls, so each of its risks is on the screen.
 func TestTheFormOfEveryActionFitsASmallScreen(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	stop := func(name string) demo.Action { return demo.Action{Do: demo.Stop, Node: name} }
 	for name, happens := range map[string][]demo.Action{
@@ -118,7 +118,7 @@ func tryEveryForm(s *labScreen) {
 }
 
 func TestTheRisksOfEveryStepOfARecoveryFitASmallScreen(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	for _, scenario := range []string{
 		"full-crash", "full-crash-lost", "no-primary", "split-brain", "evicted", "needs-sst", "stale-sst",

@@ -21,7 +21,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
@@ -284,7 +284,7 @@ func troubled() *world {
 }
 
 func TestHostileTextLeavesEveryScreenInShape(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Chdir(t.TempDir()) // some keys save files
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	t.Cleanup(lineWidths.Clear)
@@ -297,7 +297,7 @@ func TestHostileTextLeavesEveryScreenInShape(t *testing.T) {
 		"joining":  {joining(), []*steps.Move{watchMove(), refusedMove()}},
 		"troubled": {troubled(), []*steps.Move{actMove(), handMove()}},
 	}
-	for _, name := range short.Sample(slices.Sorted(maps.Keys(scenes))) {
+	for _, name := range testkit.ShortSample(slices.Sorted(maps.Keys(scenes))) {
 		scene := scenes[name]
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -8,7 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -43,7 +43,7 @@ func typeKeys(s *shell, keys string) (cmd tea.Cmd) {
 
 func TestEveryKeyWorksOrSaysWhyNot(t *testing.T) {
 	t.Parallel()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	keys := []rune{tea.KeyEnter, tea.KeyEscape, tea.KeyTab}
 	for r := ' '; r <= '~'; r++ {
 		keys = append(keys, r)
@@ -52,7 +52,7 @@ func TestEveryKeyWorksOrSaysWhyNot(t *testing.T) {
 	for _, r := range registry {
 		places = append(places, r.key)
 	}
-	for _, place := range short.Sample(places) {
+	for _, place := range testkit.ShortSample(places) {
 		for _, key := range keys {
 			s := keyShell(t)
 			typeKeys(s, place)

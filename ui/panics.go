@@ -2,7 +2,8 @@ package ui
 
 import (
 	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/internal/process/safe"
+
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

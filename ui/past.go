@@ -10,8 +10,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
@@ -141,7 +141,7 @@ func (s *shell) describeHistory() string {
 	if s.Latest != nil {
 		span = s.Latest.At.Sub(s.past.Time(0))
 	}
-	return fmt.Sprintf("%s of history, using %s", draw.Duration(span), phrase.Bytes(int64(s.past.Size())))
+	return fmt.Sprintf("%s of history, using %s", draw.Duration(span), humanize.Bytes(int64(s.past.Size())))
 }
 
 // toEvent jumps to the previous or next event. In a recording it also searches the unplayed part.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -94,7 +94,7 @@ func TestThePastOfALargeClusterIsSteppedThroughWhole(t *testing.T) {
 
 func TestGraphsReachAsFarBackAsTheConsoleRemembers(t *testing.T) {
 	t.Parallel()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	watch(t, bare(), console.Options{}, 120, 70, func(s *screen) {
 		s.Tick(200).Press("2", "z").Past(1800).Lacks("nothing yet").Row(0).Has("12:03:20")
 		s.Has("up to 3m").Press("z", "@", "12:15", "Enter").Has("up to 15m").Press("[", "@", "12:03", "Enter").Has("up to 3m")

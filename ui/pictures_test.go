@@ -17,10 +17,10 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/internal/testkit/film"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -76,7 +76,7 @@ func onDemo(t *testing.T, scenario string, width, height int, output io.Writer) 
 
 // The steps of a screen in the manual are times to wait, and keys. A plus stands for a space.
 func TestReferenceOfScreens(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	docpage.KeepShown(t, "screen", *update, docpage.Simulated(func(t *testing.T, e docpage.Example) string {
 		t.Helper()

@@ -26,9 +26,9 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/privacy"
@@ -38,10 +38,10 @@ import (
 // TestPrivacyHidesAllSecretsAndNothingElseInEveryScenario plants a marker in every user, client host, statement and
 // server message, and diagnoses the snapshots again.
 func TestPrivacyHidesAllSecretsAndNothingElseInEveryScenario(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	quoting, showing := 0, 0
-	for i, scenario := range short.Sample(demo.Scenarios()) {
+	for i, scenario := range testkit.ShortSample(demo.Scenarios()) {
 		seed := uint64(i)
 		t.Run(scenario.Name, func(t *testing.T) {
 			p := &planted{markerSource: newMarkerSource(seed), all: playScenario(t, scenario.Name, seed), as: map[string]string{}}

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
-	"github.com/galeratop/galeratop/ui/console"
-
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
 // markerSource generates statements in which every literal is a unique marker.
@@ -183,7 +183,7 @@ var tours = [][]string{
 // The findings and events of markedCluster have no marks, like those of an old recording.
 func TestWithPrivacyNoLiteralAndNoClientOfUnmarkedSnapshotsIsOnAnyScreen(t *testing.T) {
 	t.Parallel()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	for seed := range uint64(2) {
 		r := newMarkerSource(seed)
 		shown := false

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -252,7 +252,7 @@ func TestIncompleteProcessListsAreReported(t *testing.T) {
 
 func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 	t.Parallel()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	hostile := []string{
 		"SELECT '\x1b[2J\x1b]0;owned\a' \x00\x00", strings.Repeat("SELECT 1, ", 400_000), "SELECT '\xff\xfe\xc3('", "a\r\nb\tc\u2028d",
 		"SELECT '\u202egnp.exe' /* \u200b\u200d */", "SELECT '\U0001F469\u200d\U0001F467' " + strings.Repeat("\u0301", 500), strings.Repeat("漢字", 200), "",

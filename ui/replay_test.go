@@ -12,10 +12,10 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
@@ -200,7 +200,7 @@ func TestAReplayKnowsTheThreadsOfItsRecorder(t *testing.T) {
 
 func TestAReplayShowsWhatTheLiveConsoleShowed(t *testing.T) {
 	t.Parallel()
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 8, Seed: actiontest.Seed(t), Scenario: "split-brain"})
 		if err != nil {

@@ -9,14 +9,14 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/terminal/charset"
-	"github.com/galeratop/galeratop/internal/terminal/sequences"
-	"github.com/galeratop/galeratop/ui/console"
-
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/term"
+
+	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/terminal/charset"
+	"github.com/galeratop/galeratop/internal/terminal/sequences"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
 // ErrTerminalLost is returned by Run when the terminal went away.

@@ -7,8 +7,17 @@ import (
 	"sync/atomic"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/colorprofile"
+
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/terminal/charset"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/record"
+	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -16,15 +25,6 @@ import (
 	"github.com/galeratop/galeratop/ui/panes"
 	"github.com/galeratop/galeratop/ui/procedures"
 	"github.com/galeratop/galeratop/ui/table"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/charmbracelet/colorprofile"
-	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/terminal/charset"
-	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
-	"github.com/galeratop/galeratop/themes"
 )
 
 // historyTicks is how many ticks are kept for graphs.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -27,7 +27,7 @@ func TestTheHeaviestStatementOfACalmDemoGetsItsIndex(t *testing.T) {
 }
 
 func TestABadDeploymentIsMendedByKeyboard(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(context.Background(), demo.Options{

@@ -16,9 +16,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -239,7 +239,7 @@ func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) ac
 // TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard lets the first
 // console die in the middle; the next one goes on from the audit log.
 func TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{ShortWaits: true})

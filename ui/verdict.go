@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -109,7 +109,7 @@ func putCaveat(s *console.Console, l *draw.Line) {
 	if diagnosis.Caveats(s.Snap) == nil {
 		return
 	}
-	count := phrase.Count(len(lookup.Gaps(s.Snap)), "check") + " limited"
+	count := humanize.Count(len(lookup.Gaps(s.Snap)), "check") + " limited"
 	for _, caveat := range []string{count + ": v says why", count + " (v)"} {
 		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
 			l.Fill("", " ", spare).Put(s.St.Dim, caveat)

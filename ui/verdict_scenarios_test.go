@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/agree"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -46,10 +46,10 @@ func played(t *testing.T, options demo.Options, length time.Duration, see func(*
 
 // A critical node need not make a critical cluster, but any trouble that is marked makes at least a warning.
 func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	marked := 0
-	for i, scenario := range short.Sample(demo.Scenarios()) {
+	for i, scenario := range testkit.ShortSample(demo.Scenarios()) {
 		length := 20 * time.Second
 		for _, step := range scenario.Steps {
 			length = max(length, step.At+20*time.Second)
@@ -67,7 +67,7 @@ func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
 			}
 		})
 	}
-	if marked < short.Count(1000) {
+	if marked < testkit.ShortCount(1000) {
 		t.Errorf("only %d marks of trouble", marked)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // name is a qualified table name.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Confirming a difference takes seconds of waiting, so tables that were read to their end share them. These bound how
@@ -45,7 +45,7 @@ const stepRecheck = "rechecking rows that differ"
 func (r *run) settleSuspects(ctx context.Context, tables ...*tableRun) {
 	which := tables[0].t.name.String()
 	if len(tables) > 1 {
-		which = "in " + phrase.Count(len(tables), "table")
+		which = "in " + humanize.Count(len(tables), "table")
 	}
 	r.report(stepRecheck, which, r.progress.Tables)
 	begin := time.Now()
@@ -58,7 +58,7 @@ func (r *run) settleSuspects(ctx context.Context, tables ...*tableRun) {
 		if w.err == nil {
 			w.moved(w.suspects)
 		} else if len(w.suspects) > 0 {
-			w.missed(phrase.Count(len(w.suspects), "row") + " that differed at first, and could not be rechecked")
+			w.missed(humanize.Count(len(w.suspects), "row") + " that differed at first, and could not be rechecked")
 		}
 		w.recordDifferences(ctx, w.confirmed)
 		w.suspects, w.confirmed = nil, nil

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // maxExamples is how many differing rows per table are shown in detail.
 const maxExamples = 10
 
 func (w *tableRun) recordDifferences(ctx context.Context, suspects []*suspect) {
-	slices.SortFunc(suspects, func(a, b *suspect) int { return slices.CompareFunc(a.key, b.key, phrase.CompareNatural) })
+	slices.SortFunc(suspects, func(a, b *suspect) int { return slices.CompareFunc(a.key, b.key, humanize.CompareNatural) })
 	for _, s := range suspects {
 		if s.key != nil {
 			if w.named[s.key.id()] { // it lies in another range on another server
@@ -96,7 +96,7 @@ func (w *tableRun) counted(has []string) []Side {
 	for i := range out {
 		rows, _, _ := strings.Cut(out[i].Has, " ")
 		n, _ := strconv.Atoi(rows)
-		out[i].Has = fmt.Sprintf("version %d of %s", i+1, phrase.Count(n, "row"))
+		out[i].Has = fmt.Sprintf("version %d of %s", i+1, humanize.Count(n, "row"))
 	}
 	return out
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func (r *Result) whatDiffers() string {
@@ -16,7 +16,7 @@ func (r *Result) whatDiffers() string {
 			tables = append(tables, r.Tables[i].Name)
 		}
 	}
-	return cmp.Or(phrase.Some(tables), "the definitions of tables")
+	return cmp.Or(humanize.Some(tables), "the definitions of tables")
 }
 
 // Record stores which members differ, or were read whole and are equal, for the diagnosis and recover.

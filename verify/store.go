@@ -4,7 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // Store persists the checkpoint for a cluster and a set of tables. The zero Store saves nothing.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/process/backoff"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/backoff"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // tableRun is the comparison of one table.
@@ -253,7 +253,7 @@ func (w *tableRun) missed(what string) {
 // finish sets the table's verdict.
 func (w *tableRun) finish(err error) {
 	if w.moving > 0 {
-		w.missed(phrase.Count(w.moving, "row") + " that kept changing")
+		w.missed(humanize.Count(w.moving, "row") + " that kept changing")
 	}
 	switch {
 	case errors.Is(err, errTooManyDifferences):

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // maxValueChars is how much of a value is shown, and leadChars how much of that comes before the first difference.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/backoff"
 )
 
 // suspect is an unconfirmed difference: a row, or a span of rows without a unique key.

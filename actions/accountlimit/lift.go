@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
@@ -56,7 +56,7 @@ func executeLift(ctx context.Context, r *actions.Run, step int) actions.Outcome 
 		return out
 	}
 	if err := forget(r, l); err != nil {
-		r.Note = prose.Sentence("The record of the limit could not be removed: " + model.Printable(err.Error(), 200))
+		r.Note = humanize.Sentence("The record of the limit could not be removed: " + model.Printable(err.Error(), 200))
 	}
 	return out
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Why a limit is refused.
@@ -70,7 +70,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 	p := v.NewPlan(s, session)
 	p.Action, p.Subject = clue.LimitAccount, &job{v.KillsAbove(int(limit)), v, limit}
 	p.Word = cmp.Or(p.Cluster, p.Word)
-	p.Title = "Limit " + mark.User(v.User) + " to " + phrase.Count(int(limit), "connection") + " on each node"
+	p.Title = "Limit " + mark.User(v.User) + " to " + humanize.Count(int(limit), "connection") + " on each node"
 	if own := checkOwnHistory(s); own.Verdict != actions.Met {
 		p.Reject(actions.NewRefusal(codeReplicates, own.Evidence+". Kill the statement instead"))
 	}
@@ -89,7 +89,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 	closing.Target = len(p.Steps)
 	p.Steps = append(p.Steps, closing)
 	const has = "The account has %s on %s now."
-	p.Effects = []string{fmt.Sprintf(has, phrase.Count(v.Connections, "connection"), v.NodeNames(s))}
+	p.Effects = []string{fmt.Sprintf(has, humanize.Count(v.Connections, "connection"), v.NodeNames(s))}
 	risk.Add(p, "Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
 	v.AddRollback(p)
 	addReach(p, s)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // A stopped container runs no commands. They run in a helper instead: a short-lived container of the same image with the

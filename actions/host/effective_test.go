@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -110,9 +110,9 @@ func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 		}
 		t.Skip(missing)
 	}
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	random := rand.New(rand.NewPCG(3, 4))
-	for range short.Count(12) {
+	for range testkit.ShortCount(12) {
 		facts := Facts{Flavour: model.FlavourMariaDB, DefaultsFile: randomFiles(t, random)}
 		effective := ReadEffective(t.Context(), local, "", facts)
 		if !effective.Known() || effective.Value.Faults != nil {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // History holds lines from a node's error logs. ReadHistory keeps those that tell of events and errors, from the

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
 

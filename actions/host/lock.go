@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
-	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
@@ -37,7 +37,7 @@ func (h Holder) String() string {
 }
 
 func newHolder(what string) Holder {
-	return Holder{Who: owned.Who(), What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
+	return Holder{Who: statefile.Who(), What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
 }
 
 func (h Holder) label() string {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // lingering is how long a command's children may keep its output open, as ssh's ControlPersist master does.

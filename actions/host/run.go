@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 )
 

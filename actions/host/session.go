@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // Session is one shell on a host that answers many questions for the price of one login. It runs as the user who logs in,

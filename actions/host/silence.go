@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // Remembering returns a transport on which a host that has just failed to answer does not hold up each further reading.

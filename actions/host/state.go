@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // noHistory is the UUID of a node that has no history, or does not know its own.

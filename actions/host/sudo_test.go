@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // sudoWorld installs the documented rules in a private mount namespace and asks sudo about each command. Its argument
@@ -76,7 +76,7 @@ func withFullPath(command string) string {
 }
 
 func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	needed := commandsOfARun(t)
 	t.Parallel() // only now: writing a script while other tests fork can cause ETXTBSY
 	attacks := []string{

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -32,7 +32,7 @@ func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 	}
 	if trx.Age > runs+time.Second {
 		k.open = append(k.open, fmt.Sprintf("That of %s is %s old, with %s changed and %s locked.",
-			t.label(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
+			t.label(), span(trx.Age), humanize.Count(int(trx.Modified), "row"), humanize.Count(int(trx.Locked), "row")))
 		return
 	}
 	k.mayStayOpen = true
@@ -62,7 +62,7 @@ func (k *killPlanner) finish() *actions.Plan {
 	}
 	k.noteSuspects()
 	if k.committing > 0 {
-		risk.Add(p, phrase.Number(k.committing,
+		risk.Add(p, humanize.Number(k.committing,
 			"writer is already committing. No KILL stops that, so its commit stands.",
 			"writers are already committing. No KILL stops that, so their commits stand."))
 	}
@@ -131,7 +131,7 @@ func (k *killPlanner) connectionEffects() {
 	switch {
 	case k.rollback > 0:
 		risk.Add(p, fmt.Sprintf("%s rolled back on %s, which takes at most %s.",
-			phrase.Number(int(k.rollback), "changed row is", "changed rows are"),
+			humanize.Number(int(k.rollback), "changed row is", "changed rows are"),
 			actions.Names(k.nodes), span(k.longest)))
 	case !k.trxUnknown:
 		p.Effects = append(p.Effects, "No uncommitted changes were found.")
@@ -142,7 +142,7 @@ func (k *killPlanner) connectionEffects() {
 	if k.subject.mayClose() {
 		risk.Add(p, sweep.EndingOn(k.nodes))
 	} else {
-		risk.Add(p, phrase.Agree(k.count, "The client loses its connection, and may reconnect.",
+		risk.Add(p, humanize.Agree(k.count, "The client loses its connection, and may reconnect.",
 			fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
 	}
 	k.commonUnknowns()
@@ -153,16 +153,16 @@ func (k *killPlanner) queryEffects() {
 	if k.rollback > 0 {
 		const text = "Up to %s rolled back, in at most %s. If earlier statements of a transaction have " +
 			"changed rows, the client can still commit those, unless X ends it."
-		risk.Add(p, fmt.Sprintf(text, phrase.Number(int(k.rollback), "changed row is", "changed rows are"), span(k.longest)))
+		risk.Add(p, fmt.Sprintf(text, humanize.Number(int(k.rollback), "changed row is", "changed rows are"), span(k.longest)))
 	}
 	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
 		risk.Add(p, "A statement that waits for a row gets error 1213 and loses its transaction, "+
 			"which the application may retry.")
 	}
-	risk.Add(p, phrase.Number(k.count-k.committing, "statement ends with error 1317. Its connection stays open.",
+	risk.Add(p, humanize.Number(k.count-k.committing, "statement ends with error 1317. Its connection stays open.",
 		"statements end with error 1317. Their connections stay open."))
 	if n := len(k.open); n > 0 {
-		risk.Add(p, phrase.Number(n, "transaction stays open and keeps its locks, until X ends it. ",
+		risk.Add(p, humanize.Number(n, "transaction stays open and keeps its locks, until X ends it. ",
 			"transactions stay open and keep their locks, until X ends them. ")+k.open[0])
 	}
 	switch {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -68,14 +68,14 @@ func (s *killSubject) Summary(p *actions.Plan, steps []actions.Progress) string 
 			left++
 		}
 	}
-	parts := []string{phrase.Number(killed, "was killed", "were killed")}
+	parts := []string{humanize.Number(killed, "was killed", "were killed")}
 	if gone > 0 {
-		parts = append(parts, phrase.Number(gone, "was already gone", "were already gone"))
+		parts = append(parts, humanize.Number(gone, "was already gone", "were already gone"))
 	}
 	if left > 0 {
-		parts = append(parts, phrase.Number(left, "is left", "are left"))
+		parts = append(parts, humanize.Number(left, "is left", "are left"))
 	}
-	return fmt.Sprintf("Of %d %s, %s.", killed+gone+left, killWords[s.kind].many, phrase.And(parts))
+	return fmt.Sprintf("Of %d %s, %s.", killed+gone+left, killWords[s.kind].many, humanize.And(parts))
 }
 
 // killTarget is a thread as it was when it was selected.

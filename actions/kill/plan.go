@@ -10,11 +10,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/clue/job"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -301,7 +301,7 @@ func verb(p *model.Process) string {
 	return strings.ToUpper(query)
 }
 
-// span is phrase.Span with fractions of a second below 10 s: most kills take effect within milliseconds.
+// span is humanize.Span with fractions of a second below 10 s: most kills take effect within milliseconds.
 func span(d time.Duration) string {
 	switch {
 	case d < time.Second:
@@ -309,7 +309,7 @@ func span(d time.Duration) string {
 	case d < 10*time.Second:
 		return d.Round(100 * time.Millisecond).String()
 	}
-	return phrase.Span(d)
+	return humanize.Span(d)
 }
 
 func isOfBackup(n *model.Node, p *model.Process) bool {

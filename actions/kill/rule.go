@@ -9,8 +9,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -120,7 +120,7 @@ func (p *ruleParser) expect(one ...string) string {
 			return w
 		}
 	}
-	expected := phrase.Or(one)
+	expected := humanize.Or(one)
 	if got == "" {
 		p.err = p.errorAt(start, "expected %s", expected)
 	} else {

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/sweep"
 )
 
@@ -23,7 +23,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if st.Target < 0 {
 		l, err := r.Link(ctx, n)
 		if err != nil {
-			return actions.Outcome{Stage: actions.Wrong, Text: prose.Join(sweep.NotKilled, err.Error())}
+			return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(sweep.NotKilled, err.Error())}
 		}
 		return l.Prepare(ctx, st.Text)
 	}

@@ -8,12 +8,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/backoff"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/backoff"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // batchSize limits the number of threads in one query.
@@ -82,7 +81,7 @@ func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (op
 	}
 	seen, err := readKilled(ctx, r, n, ids)
 	if err != nil {
-		text := prose.Join("The thread cannot be checked.", model.Printable(err.Error(), 200))
+		text := humanize.Join("The thread cannot be checked.", model.Printable(err.Error(), 200))
 		for _, s := range steps {
 			r.Publish(actions.Progress{Step: s, Stage: actions.Verifying, Text: text})
 		}
@@ -189,7 +188,7 @@ func stillOpen(trx *model.Transaction) string {
 		return "The connection stays open, with a transaction that has changed nothing."
 	}
 	const text = "Its transaction is still open with %s changed, and holds its locks. X ends it."
-	return fmt.Sprintf(text, phrase.Count(int(trx.Modified), "row"))
+	return fmt.Sprintf(text, humanize.Count(int(trx.Modified), "row"))
 }
 
 // pending explains why a killed thread is still there.
@@ -231,7 +230,7 @@ func (t *killTarget) rollingBack(trx *model.Transaction, now time.Time) string {
 	done := t.peakRows - trx.Modified
 	took := now.Sub(t.since)
 	t.rowsLeft = trx.Modified
-	text := "The transaction is rolling back, with " + phrase.Count(int(trx.Modified), "row") + " left."
+	text := "The transaction is rolling back, with " + humanize.Count(int(trx.Modified), "row") + " left."
 	if done > 0 && took >= 100*time.Millisecond {
 		left := time.Duration(float64(took) * float64(trx.Modified) / float64(done))
 		text += " That takes about " + span(left) + "."

@@ -8,13 +8,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -148,7 +148,7 @@ func (w *Watch) PreviewPending() string {
 	return ""
 }
 
-func wholeSeconds(d time.Duration) string { return phrase.Span(d.Truncate(time.Second)) }
+func wholeSeconds(d time.Duration) string { return humanize.Span(d.Truncate(time.Second)) }
 
 // Arm makes the rule kill from the next snapshot on, including threads that matched in the preview and still run.
 func (w *Watch) Arm() {

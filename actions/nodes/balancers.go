@@ -7,9 +7,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // drainState is what a drain or an undrain was asked for, and what it decided when it was first planned.
@@ -109,7 +109,7 @@ func (c *rowCase) shiftChanged(subject *nodeSubject, rest []actions.Step) *actio
 	}
 	next := &subject.targets[rest[0].Target]
 	if senders := traffic.Senders(c.Snapshot, c.node.ID); c.final && next.spec.needsNoSender && len(senders) > 0 {
-		return actions.NewRefusal("still-sent", "clients of "+phrase.And(senders)+" may still be sent to "+c.node.Name+", and would get errors")
+		return actions.NewRefusal("still-sent", "clients of "+humanize.And(senders)+" may still be sent to "+c.node.Name+", and would get errors")
 	}
 	// Once the run has begun, its own changes show.
 	if !c.drain.first.Begun() && subject.sentAt.IsZero() && !slices.Equal(c.shift.Planned(), c.drain.first.Planned()) {

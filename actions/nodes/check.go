@@ -9,10 +9,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Check is one precondition of an action on a node.
@@ -25,7 +25,7 @@ func Answers(c *Case) actions.Check {
 	case !c.node.Up():
 		return actions.Unproven(text, c.node.Name+" does not answer, but may still be running").RefusedAs(actions.CodeUnreachable)
 	case c.node.Age > actions.MaxAge(c.Snapshot):
-		return actions.Unproven(text, "the last sample of "+c.node.Name+" is "+phrase.Span(c.node.Age)+" old").RefusedAs(actions.CodeStale)
+		return actions.Unproven(text, "the last sample of "+c.node.Name+" is "+humanize.Span(c.node.Age)+" old").RefusedAs(actions.CodeStale)
 	}
 	return actions.Require(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
@@ -73,7 +73,7 @@ func OnePrimary(c *Case) actions.Check {
 	const text = "there is one Primary Component"
 	all := c.Primaries()
 	if len(all) == 1 {
-		return actions.Require(true, text, c.JoinNames(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
+		return actions.Require(true, text, c.JoinNames(all[0].Nodes)+" "+humanize.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 	}
 	if len(all) == 0 {
 		return actions.Require(false, text, "no node that answers is in a Primary Component").RefusedAs("no-primary")
@@ -87,7 +87,7 @@ func OnePrimary(c *Case) actions.Check {
 }
 
 // JoinNames lists the names of the nodes with these IDs.
-func (c *Case) JoinNames(ids []string) string { return phrase.And(lookup.NamesOf(c.Snapshot, ids)) }
+func (c *Case) JoinNames(ids []string) string { return humanize.And(lookup.NamesOf(c.Snapshot, ids)) }
 
 // Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {
@@ -143,7 +143,7 @@ func anotherMemberServes(c *Case) actions.Check {
 		evidence := strings.TrimSuffix(c.node.Name+" is the last node known to take "+string(next.Role)+"; not "+next.Why(), "; not ")
 		return traffic.LastNode(text, evidence, c.node.Name, next).RefusedAs("last-serving")
 	}
-	theyAre := actions.Names(next.To) + " " + phrase.Agree(len(next.To), "is", "are")
+	theyAre := actions.Names(next.To) + " " + humanize.Agree(len(next.To), "is", "are")
 	return actions.Require(true, text, theyAre+" Synced and open to "+string(next.Role))
 }
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Unreachable members. From here a dead member looks the same as one that is Primary behind a network partition, so the
@@ -49,7 +49,7 @@ func DeadStaySilent(c *Case) actions.Check {
 	if len(c.declared) == 0 {
 		return actions.Require(true, text, "no node was declared dead")
 	}
-	return actions.Require(true, text, "declared: "+phrase.And(c.declared))
+	return actions.Require(true, text, "declared: "+humanize.And(c.declared))
 }
 
 // allAnswer requires that every known member is accounted for: unreachable is not dead.
@@ -70,7 +70,7 @@ func allAnswer(c *Case) actions.Check {
 			return actions.Require(false, text, "the server of "+n.Name+" is running, as process "+r.State.Server.Value.PID+", and may be Primary").RefusedAs("member-running")
 		}
 	}
-	found := actions.Names(silent) + " " + phrase.Agree(len(silent), "does", "do") + " not answer, and may still be Primary"
+	found := actions.Names(silent) + " " + humanize.Agree(len(silent), "does", "do") + " not answer, and may still be Primary"
 	out := actions.Unproven(text, found).RefusedAs("member-unreachable")
 	for _, n := range silent {
 		out.Waivers = append(out.Waivers, DeadWaiver(c.DeadName(n), c.DeadRisk(n)))
@@ -88,7 +88,7 @@ func (c *Case) DeadRisk(n *model.Node) string {
 			"at seqno %d against %d.", name, theirs.V, mine.V)
 	}
 	if f := n.Failure; f != nil {
-		text += fmt.Sprintf(" %s has not answered for %s (%s).", name, phrase.Span(max(c.At.Sub(f.Since), 0)), f.Kind)
+		text += fmt.Sprintf(" %s has not answered for %s (%s).", name, humanize.Span(max(c.At.Sub(f.Since), 0)), f.Kind)
 	}
 	return text
 }
@@ -108,7 +108,7 @@ func allKnown(c *Case) actions.Check {
 			Risk: effect.SplitBrain, Words: "all members are on the screen",
 		}}
 		if len(lost) > 0 {
-			out.Evidence += ". The screen lacks " + phrase.And(lost)
+			out.Evidence += ". The screen lacks " + humanize.And(lost)
 		}
 		return withLost(out, lost)
 	}
@@ -134,7 +134,7 @@ func allKnown(c *Case) actions.Check {
 	if len(lost) == 0 {
 		return actions.Require(true, text, evidence)
 	}
-	return withLost(actions.Unproven(text, phrase.And(lost)+" cannot be reached, and may still be Primary").RefusedAs("member-unknown"), lost)
+	return withLost(actions.Unproven(text, humanize.And(lost)+" cannot be reached, and may still be Primary").RefusedAs("member-unknown"), lost)
 }
 
 // arbitratorsHere counts the arbitrators in the node's own component, which therefore cannot be Primary elsewhere.

@@ -9,13 +9,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -171,7 +170,7 @@ func (c *rowCase) rejectRisks(signalled bool) []string {
 	}
 	later := "Clients that still reach " + c.node.Name + " get error 1047."
 	if signalled && !c.drain.urgent {
-		later += " Health checks get " + phrase.Span(traffic.DefaultWait) + " to notice before that."
+		later += " Health checks get " + humanize.Span(traffic.DefaultWait) + " to notice before that."
 	}
 	return []string{leaving.Clients(c.node.Name, Connections(c.node)), later}
 }
@@ -188,7 +187,7 @@ func keepLastNode(ctx context.Context, r *actions.Run, l *actions.Link, t *nodeT
 		return sent
 	}
 	back := l.Apply(ctx, actions.ApplyTimeout, t.spec.setting.set(c.node, t.was))
-	text := prose.Join("Meanwhile "+rest.Evidence+", so the drain is taken back.", back.Text)
+	text := humanize.Join("Meanwhile "+rest.Evidence+", so the drain is taken back.", back.Text)
 	return actions.Outcome{Stage: actions.Wrong, Code: rest.Code, Text: text, Ran: append(sent.Ran, back.Ran...)}
 }
 
@@ -257,7 +256,7 @@ func Connections(n *model.Node) string {
 		return "an unknown number"
 	}
 	clients, monitors := threads.Connections(n.Sample)
-	return phrase.Count(int(clients.V+monitors), "connection")
+	return humanize.Count(int(clients.V+monitors), "connection")
 }
 
 func openTransactions(n *model.Node) string {
@@ -288,7 +287,7 @@ func verifyDrained(c *Case) (actions.Stage, string) {
 // verifyNoticed gives health checks their time before the server closes.
 func verifyNoticed(c *Case) (actions.Stage, string) {
 	if !actions.RejectsQueries(c.node) && c.At.Sub(c.sentAt) < traffic.DefaultWait {
-		return actions.Verifying, "Health checks get " + phrase.Span(traffic.DefaultWait) + " to notice."
+		return actions.Verifying, "Health checks get " + humanize.Span(traffic.DefaultWait) + " to notice."
 	}
 	return verifyDrained(c)
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var evsEvict = setting{option: "evs.evict"}
@@ -65,7 +65,7 @@ var evictRows = []*nodeRow{
 		checks:     []Check{untilSent(hasEvictions)},
 		effects: func(c *Case) []string {
 			return []string{
-				"The cluster lets " + phrase.And(evicted(c)) + " back in.",
+				"The cluster lets " + humanize.And(evicted(c)) + " back in.",
 				"The command goes to every member that answers.",
 			}
 		},
@@ -116,7 +116,7 @@ func silentOrDelayed(c *Case) actions.Check {
 		return n.Up() && id != "" && strings.Contains(strings.ToLower(n.Status().EVSDelayed), strings.ToLower(id))
 	})
 	if len(saying) > 0 {
-		return actions.Require(true, text, actions.Names(saying)+" "+phrase.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
+		return actions.Require(true, text, actions.Names(saying)+" "+humanize.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
 	}
 	return actions.Require(false, text, c.node.Name+" answers in time. To take it out, stop it").RefusedAs("healthy")
 }
@@ -136,7 +136,7 @@ func isListed(c *Case) actions.Check {
 	if len(holding) == 0 {
 		return actions.Require(false, text, c.node.Name+" is already out of the cluster").RefusedAs("not-listed")
 	}
-	return actions.Require(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
+	return actions.Require(true, text, actions.Names(holding)+" "+humanize.Agree(len(holding), "lists", "list")+" it")
 }
 
 func uuidKnown(c *Case) actions.Check {
@@ -211,7 +211,7 @@ func hasEvictions(c *Case) actions.Check {
 	if len(all) == 0 {
 		return actions.Require(false, text, "no node that answers has an eviction in wsrep_evs_evict_list").RefusedAs("no-evictions")
 	}
-	return actions.Require(true, text, phrase.And(all))
+	return actions.Require(true, text, humanize.And(all))
 }
 
 // Lists reports whether other is a member of n's view.

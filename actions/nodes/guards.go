@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // guards proves each guard over SQL. Those that concern a stopped server need its host.
@@ -55,7 +55,7 @@ func anotherDonor(c *Case) actions.Check {
 	case len(rest) == 0:
 		return actions.Require(false, text, "no other node is Synced with the data that is kept").RefusedAs("last-synced")
 	}
-	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is Synced", "are Synced"))
+	return actions.Require(true, text, actions.Names(rest)+" "+humanize.Agree(len(rest), "is Synced", "are Synced"))
 }
 
 func notGivenUp(c *Case) actions.Check {

@@ -7,9 +7,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // LinkEffects describes how stopping a server affects replication from and to it, and which servers could take over.
@@ -30,8 +29,8 @@ func LinkEffects(c *Case) []string {
 	}
 	replicas := s.Replicas(n)
 	if all := slices.Concat(replicas, s.UnseenReplicas(n)); len(all) > 0 {
-		out = append(out, actions.Names(all)+" "+phrase.Agree(len(all), "replicates", "replicate")+" from "+n.Name+
-			" and "+phrase.Agree(len(all), "gets", "get")+" nothing until it is back.")
+		out = append(out, actions.Names(all)+" "+humanize.Agree(len(all), "replicates", "replicate")+" from "+n.Name+
+			" and "+humanize.Agree(len(all), "gets", "get")+" nothing until it is back.")
 	}
 	const mostNamed = 3
 	for _, r := range replicas[:min(len(replicas), mostNamed)] {
@@ -52,7 +51,7 @@ func takeoverAdvice(s *model.Snapshot, n *model.Node, l *model.Source) string {
 			return o.Name + " can take over at " + at.String() + ", with the action \"Take over replication\"."
 		}
 	}
-	return prose.Join("No member can take over.", why)
+	return humanize.Join("No member can take over.", why)
 }
 
 // newSourceAdvice says which other source a replica could use, judged by the preconditions of move-replica.
@@ -78,5 +77,5 @@ func newSourceAdvice(s *model.Snapshot, replica, source *model.Node) string {
 		}
 		why = cmp.Or(why, refused)
 	}
-	return prose.Join(replica.Name+" cannot be moved to another source.", cmp.Or(why, "no other server answers"))
+	return humanize.Join(replica.Name+" cannot be moved to another source.", cmp.Or(why, "no other server answers"))
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // endRows remove a server's replication links for good, after a failover or a migration.
@@ -22,7 +22,7 @@ var endRows = []*nodeRow{{
 	statements: []statementSpec{{isCommand: true, script: forgetLinks}},
 	checks:     []Check{Answers, knowsLinks, hasSource, allApplied},
 	risks: func(c *Case) []string {
-		return []string{c.noMoreWrites(phrase.And(c.SourceNames(c.node)), ", not even after a restart")}
+		return []string{c.noMoreWrites(humanize.And(c.SourceNames(c.node)), ", not even after a restart")}
 	},
 	effects: func(c *Case) []string {
 		return []string{"The source, the account and the position (" + linkPositions(c) + ") are forgotten."}
@@ -52,7 +52,7 @@ func forgetLinks(c *Case) []string {
 }
 
 func hasSource(c *Case) actions.Check {
-	found := c.node.Name + " replicates from " + cmp.Or(phrase.And(c.SourceNames(c.node)), "no other server")
+	found := c.node.Name + " replicates from " + cmp.Or(humanize.And(c.SourceNames(c.node)), "no other server")
 	return actions.Require(len(c.node.Links()) > 0, "it replicates from another server", found).RefusedAs("no-links")
 }
 
@@ -65,7 +65,7 @@ func unapplied(l *model.Source) string {
 	case !l.GTID && l.Executed.Before(l.Received):
 		return "transactions up to " + l.Received.String()
 	case l.GTID && n > 0:
-		return phrase.Count(int(n), "transaction")
+		return humanize.Count(int(n), "transaction")
 	case l.GTID && len(got.Without(done)) > 0:
 		return "transactions " + gtid.Short(got.Without(done).String())
 	}

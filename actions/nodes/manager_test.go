@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 )

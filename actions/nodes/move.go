@@ -10,11 +10,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/server/dialect"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // moveRows point a replica at another source. When only host and port change, MariaDB and MySQL keep the link's
@@ -24,7 +24,7 @@ var moveRows = []*nodeRow{
 		id: "move-replica", name: "Change source", title: "Make {node} replicate from {value}",
 		does:  effect.ChoosesSource.And(effect.Opens),
 		about: "switches to another source by GTID, when the current one is lost or has to be stopped", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
-		ask: &question{choices: movesOf, about: "new source", current: func(c *Case) string { return phrase.And(c.SourceNames(c.node)) }},
+		ask: &question{choices: movesOf, about: "new source", current: func(c *Case) string { return humanize.And(c.SourceNames(c.node)) }},
 		statements: []statementSpec{
 			{isCommand: true, script: stopLink, checkEffect: caughtUp},
 			{isCommand: true, script: changeSource},
@@ -52,7 +52,7 @@ var moveRows = []*nodeRow{
 				"The account, TLS, filters and delay of the link stay as they are.",
 			}
 			if len(to.Links()) > 0 {
-				out = append(out, to.Name+" itself replicates from "+phrase.And(c.SourceNames(to))+".")
+				out = append(out, to.Name+" itself replicates from "+humanize.And(c.SourceNames(to))+".")
 			}
 			if e := l.SQLError; e.Code != 0 {
 				out = append(out, stopsAgain(e))
@@ -210,7 +210,7 @@ func someSource(c *Case) actions.Check {
 		if len(up) == 0 {
 			return actions.Require(false, text, "no other server answers").RefusedAs("no-other-server")
 		}
-		return actions.Require(true, text, actions.Names(up)+" "+phrase.Agree(len(up), "answers", "answer"))
+		return actions.Require(true, text, actions.Names(up)+" "+humanize.Agree(len(up), "answers", "answer"))
 	}
 	l, to := c.move()
 	if to == nil {

@@ -9,11 +9,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // NameOf returns the menu name of an action; "" if the ID is unknown.
@@ -411,5 +411,5 @@ func (c *rowCase) undoText(subject *nodeSubject) string {
 	if len(all) == 0 {
 		return text + "."
 	}
-	return text + " with " + phrase.And(all) + "."
+	return text + " with " + humanize.And(all) + "."
 }

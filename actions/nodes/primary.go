@@ -8,11 +8,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // primaryRows make a Primary Component.
@@ -57,7 +57,7 @@ var primaryRows = []*nodeRow{{
 			return actions.Verifying, c.node.Name + " is Primary, and its state is " +
 				c.node.Status().State().String() + "."
 		}
-		members := phrase.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
+		members := humanize.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
 		return actions.Done, c.node.Name + " is Primary and Synced, in a cluster of " + members + "."
 	},
 	verifyTimeout: 30 * time.Second, statementTimeout: 15 * time.Second, rereadAll: true, rereadMembers: true,
@@ -74,12 +74,12 @@ func (c *Case) company() string {
 	}
 	names := lookup.MemberNames(c.Snapshot, slices.Concat(home.Nodes, home.Silent)...)
 	if more := int(home.Size.V) - len(names); more > 0 {
-		names = append(names, phrase.Count(more, "more member"))
+		names = append(names, humanize.Count(more, "more member"))
 	}
 	if home.MayInclude != nil {
-		return phrase.And(names) + ", perhaps " + phrase.Or(lookup.MemberNames(c.Snapshot, home.MayInclude...))
+		return humanize.And(names) + ", perhaps " + humanize.Or(lookup.MemberNames(c.Snapshot, home.MayInclude...))
 	}
-	return phrase.And(names)
+	return humanize.And(names)
 }
 
 // isCutOff requires a connected, non-Primary node. On a Primary node pc.bootstrap returns OK and does nothing.
@@ -102,14 +102,14 @@ func NoPrimary(c *Case) actions.Check {
 	const text = "no Primary Component exists"
 	found := c.Others(func(n *model.Node) bool { return n.Status().InPrimary() && n.Up() })
 	if len(found) > 0 {
-		return actions.Require(false, text, actions.Names(found)+" "+phrase.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain").RefusedAs("primary-exists")
+		return actions.Require(false, text, actions.Names(found)+" "+humanize.Agree(len(found), "is", "are")+" Primary: a second one would be a split brain").RefusedAs("primary-exists")
 	}
 	joining := c.Others(func(n *model.Node) bool {
 		s := n.Status()
 		return n.Up() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 	})
 	if len(joining) > 0 {
-		why := actions.Names(joining) + " " + phrase.Agree(len(joining), "is", "are") + " joining an unseen Primary Component"
+		why := actions.Names(joining) + " " + humanize.Agree(len(joining), "is", "are") + " joining an unseen Primary Component"
 		return actions.Require(false, text, why).RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {

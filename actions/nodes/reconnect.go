@@ -10,10 +10,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
 )
 
@@ -81,7 +81,7 @@ func notLastMember(c *Case) actions.Check {
 		return actions.Require(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no cluster left to rejoin").
 			RefusedAs("last-primary")
 	}
-	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
+	return actions.Require(true, text, actions.Names(rest)+" "+humanize.Agree(len(rest), "answers", "answer")+" from it")
 }
 
 // oneHistory requires no sign of a split brain. A node that was Primary on its own keeps the same history, and would

@@ -7,9 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Statements for all links of a server. MySQL has had the REPLICA keyword since 8.0.22; MariaDB has it for single links
@@ -61,7 +61,7 @@ var replicationRows = []*nodeRow{
 			return "start-replication", ""
 		},
 		undo:  "Start the links by hand, since some of them were already stopped.",
-		risks: func(c *Case) []string { return []string{c.noMoreWrites(phrase.And(c.SourceNames(c.node)), "")} },
+		risks: func(c *Case) []string { return []string{c.noMoreWrites(humanize.And(c.SourceNames(c.node)), "")} },
 		effects: func(*Case) []string {
 			return []string{"A transaction that is being applied is finished, or applied again later."}
 		},
@@ -146,7 +146,7 @@ func knowsLinks(c *Case) actions.Check {
 	case server.Flavour != model.FlavourMariaDB && server.Release < 80022:
 		return actions.Require(false, text, "releases before 8.0.22 use different statements").RefusedAs("old-release")
 	}
-	return actions.Require(true, text, phrase.Count(len(r.Sources), "link")+" to "+phrase.And(c.SourceNames(c.node)))
+	return actions.Require(true, text, humanize.Count(len(r.Sources), "link")+" to "+humanize.And(c.SourceNames(c.node)))
 }
 
 func linksStopped(c *Case) actions.Check {
@@ -200,7 +200,7 @@ func notTakenOver(c *Case) actions.Check {
 // takenOver describes how another member has taken over a link; "" if none has.
 func (c *Case) takenOver(l *model.Source) string {
 	if others := c.successors(l); len(others) > 0 && !c.node.WithoutGalera() {
-		return actions.Names(others) + " " + phrase.Agree(len(others), "replicates", "replicate") + " from " + c.SourceName(l) + ": transactions would be applied twice"
+		return actions.Names(others) + " " + humanize.Agree(len(others), "replicates", "replicate") + " from " + c.SourceName(l) + ": transactions would be applied twice"
 	}
 	if galera.Overtaken(c.Snapshot, c.node, l) {
 		return "the cluster has applied " + c.node.Sample.Slow.Replication.Position + ", this link is at " + l.DoneGTID + ": let it take over instead"
@@ -217,7 +217,7 @@ func (c *Case) link() *model.Source {
 }
 
 func oneLink(c *Case) actions.Check {
-	return actions.Require(len(c.node.Links()) == 1, "it has one link", c.node.Name+" has "+phrase.Count(len(c.node.Links()), "link")).
+	return actions.Require(len(c.node.Links()) == 1, "it has one link", c.node.Name+" has "+humanize.Count(len(c.node.Links()), "link")).
 		RefusedAs("not-one-link")
 }
 
@@ -240,7 +240,7 @@ func nobodyElseReplicates(c *Case) actions.Check {
 	if others := c.successors(c.link()); len(others) > 0 {
 		return actions.Require(false, text, "replication runs on "+actions.Names(others)+". Stop it there first").RefusedAs("other-replicates")
 	}
-	return actions.Require(true, text, "none of "+phrase.Count(len(p.Nodes), "member")+" does")
+	return actions.Require(true, text, "none of "+humanize.Count(len(p.Nodes), "member")+" does")
 }
 
 // queueEmpty requires that the node has applied everything, because the position is taken from its own binary log.
@@ -282,7 +282,7 @@ func linkPositions(c *Case) string {
 	for i := range links {
 		out = append(out, linkPosition(&links[i]))
 	}
-	return phrase.And(out)
+	return humanize.And(out)
 }
 
 // linkPosition describes how far a link has applied.

@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 const notRun = "The step was not run."
@@ -26,7 +26,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	}
 	l, err := r.Link(ctx, c.Node(st.Node))
 	if err != nil {
-		return actions.Outcome{Stage: actions.Wrong, Text: prose.Join(notRun, err.Error())}
+		return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(notRun, err.Error())}
 	}
 	if st.Target < 0 {
 		return l.Prepare(ctx, st.Text)
@@ -52,14 +52,14 @@ func recheck(ctx context.Context, r *actions.Run, step int) (*rowCase, *actions.
 	subject := r.Plan.Subject.(*nodeSubject)
 	c, err := rereadCase(ctx, r, subject)
 	if err != nil {
-		return nil, &actions.Outcome{Stage: actions.Stopped, Text: prose.Join(notRun,
+		return nil, &actions.Outcome{Stage: actions.Stopped, Text: humanize.Join(notRun,
 			"The node cannot be read again.", err.Error())}
 	}
 	if subject.row.rereadLogs {
 		c.log = readLogStart(ctx, r, c.Case)
 	}
 	if p := c.plan(r.Runner.Options.Session, subject, r.Plan, step); p.Refusal() != "" {
-		return nil, &actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: prose.Join(notRun,
+		return nil, &actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: humanize.Join(notRun,
 			p.Refusal())}
 	}
 	return c, nil

@@ -7,11 +7,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -137,7 +137,7 @@ func skipIsExact(c *Case) actions.Check {
 			return actions.Unproven(text, "slave_parallel_threads has not been read yet").RefusedAs("settings-unread")
 		case threads != "0" || l.RelayPos.V <= logHeader:
 			return actions.Require(false, text, fmt.Sprintf("with parallel appliers and %s it cannot tell the next one: "+
-				"STOP ALL SLAVES, SET GLOBAL slave_parallel_threads = 0, START ALL SLAVES, and skip where it stops again", phrase.Count(domains, "GTID domain"))).RefusedAs("parallel-domains")
+				"STOP ALL SLAVES, SET GLOBAL slave_parallel_threads = 0, START ALL SLAVES, and skip where it stops again", humanize.Count(domains, "GTID domain"))).RefusedAs("parallel-domains")
 		}
 		return actions.Require(true, text, "it is the next one to be applied")
 	}

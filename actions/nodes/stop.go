@@ -10,11 +10,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const shutdown = "SHUTDOWN"
@@ -29,7 +28,7 @@ var stopRows = []*nodeRow{
 		checks:     []Check{Answers},
 		risks: func(c *Case) (out []string) {
 			if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
-				out = append(out, prose.Sentence(lost))
+				out = append(out, humanize.Sentence(lost))
 			}
 			out = append(out, leaving.Clients(c.node.Name, Connections(c.node)))
 			return slices.Concat(out, traffic.StopRisks(c.Snapshot, c.node.ID), LinkEffects(c))
@@ -79,7 +78,7 @@ func QuorumAfterStop(c *Case) actions.Check {
 		return actions.Require(false, text, c.node.Name+" is the last member: no Primary Component would be left").RefusedAs("last-member")
 	}
 	if len(p.Silent) > 0 {
-		evidence += ", and " + c.JoinNames(p.Silent) + " " + phrase.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
+		evidence += ", and " + c.JoinNames(p.Silent) + " " + humanize.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
 	}
 	evidence += linkRemark(c)
 	return actions.Require(q.AfterLeave(c.node.ID, p.Silent...), text, evidence).RefusedAs("quorum-lost")
@@ -88,7 +87,7 @@ func QuorumAfterStop(c *Case) actions.Check {
 // relaysNothing returns a refusal if other members may hear each other only through the node, or else nil.
 func relaysNothing(c *Case, q *model.Quorum, text string) *actions.Check {
 	if pairs := q.RelaysFor(c.node.ID); pairs != nil {
-		names := phrase.And(lookup.MemberNames(c.Snapshot, pairs[0][:]...))
+		names := humanize.And(lookup.MemberNames(c.Snapshot, pairs[0][:]...))
 		found := "the link between " + names + " is down: without " + c.node.Name + " they would not hear each other"
 		return new(actions.Require(false, text, found).RefusedAs("relays"))
 	}
@@ -123,7 +122,7 @@ func OthersSynced(c *Case) actions.Check {
 		return actions.Require(true, text, c.node.Name+" is outside the Primary Component")
 	}
 	if len(p.Silent) > 0 {
-		return actions.Unproven(text, c.JoinNames(p.Silent)+" "+phrase.Agree(len(p.Silent), "does", "do")+" not answer").RefusedAs("member-unreachable")
+		return actions.Unproven(text, c.JoinNames(p.Silent)+" "+humanize.Agree(len(p.Silent), "does", "do")+" not answer").RefusedAs("member-unreachable")
 	}
 	var bad []string
 	for _, n := range c.Others(func(n *model.Node) bool { return slices.Contains(p.Nodes, n.ID) }) {

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // threadRows start and stop one link of several, or one thread of a link.
@@ -185,7 +185,7 @@ func linksNow(c *Case) string {
 	for i := range links {
 		out[i] = linkState(&links[i])
 	}
-	return phrase.And(out)
+	return humanize.And(out)
 }
 
 // partStatement returns START SLAVE 'name' IO_THREAD, or START REPLICA IO_THREAD FOR CHANNEL 'name'.

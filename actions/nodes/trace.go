@@ -9,12 +9,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // traceRows show the errors that clients get.
@@ -61,19 +60,19 @@ const codeLogging, codeNoTraceFile = "errors-logged", "no-trace-file"
 // trace switches the plugin on, reads its file, and removes both.
 func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) actions.Outcome {
 	if why := whyNotOurs(ctx, l); why != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: prose.Join(notRun, why)}
+		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: humanize.Join(notRun, why)}
 	}
 	hosts := r.Runner.Hosts()
 	file := sqlerrors.Next(ctx, hosts, c.node)
 	kept, why := prepareTrace(ctx, hosts, file)
 	if why != "" {
 		inOneLine := strings.NewReplacer("\n  ", " ", "\n", " ").Replace(plugin.ByHand(c.node))
-		text := prose.Join(notRun, why) + " Or " + inOneLine
+		text := humanize.Join(notRun, why) + " Or " + inOneLine
 		return actions.Outcome{Stage: actions.Stopped, Code: codeNoTraceFile, Text: text}
 	}
 	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
 	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
-		on.Text = prose.Join(on.Text, "If a privilege is missing, galeratop doctor prints the grant.")
+		on.Text = humanize.Join(on.Text, "If a privilege is missing, galeratop doctor prints the grant.")
 		return on // if the plugin is there, it is somebody else's
 	}
 	var found *clue.Errors
@@ -81,7 +80,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 	if on.Stage != actions.Wrong {
 		var err error
 		if found, err = file.Watch(ctx, r.Stopping()); err != nil {
-			out.Stage, out.Text = actions.Wrong, prose.Join("The file of the trace could not be read.",
+			out.Stage, out.Text = actions.Wrong, humanize.Join("The file of the trace could not be read.",
 				model.Printable(err.Error(), 200))
 		}
 	}
@@ -91,7 +90,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 		out.Stage, out.Text = actions.Done, traced(found)
 	}
 	if why := endTrace(ctx, r, c.node, file, kept); why != "" {
-		out.Stage, out.Text = actions.Wrong, prose.Join(out.Text, "The trace could not be ended.", why)
+		out.Stage, out.Text = actions.Wrong, humanize.Join(out.Text, "The trace could not be ended.", why)
 	}
 	return out
 }
@@ -154,11 +153,11 @@ func endTrace(ctx context.Context, r *actions.Run, n *model.Node, file sqlerrors
 
 // traced quotes nothing: it goes to the audit log.
 func traced(found *clue.Errors) string {
-	span := phrase.Span(found.Span)
+	span := humanize.Span(found.Span)
 	if len(found.List) == 0 {
-		return prose.Join("The trace saw no error in "+span, plugin.Blind)
+		return humanize.Join("The trace saw no error in "+span, plugin.Blind)
 	}
-	return "The trace saw " + phrase.Count(found.Total(), "error") + " in " + span + ", which the finding quotes."
+	return "The trace saw " + humanize.Count(found.Total(), "error") + " in " + span + ", which the finding quotes."
 }
 
 // TraceLeft reports whether the last trace of a node in a history has neither ended nor goes on.

@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var (
@@ -185,7 +185,7 @@ func Forecast(q *model.Quorum, n *model.Node) string {
 	case q.Crashes == 0:
 		text += "a single crash can cost quorum"
 	default:
-		text += "the cluster survives " + phrase.Number(q.Crashes, "crash", "simultaneous crashes")
+		text += "the cluster survives " + humanize.Number(q.Crashes, "crash", "simultaneous crashes")
 	}
 	if v := q.Vote(n.ID); v != nil && len(q.Votes) > 1 {
 		text += fmt.Sprintf(". Without %s (weight %d), the rest %s", n.Name, v.Weight,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -39,7 +39,7 @@ func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, tar
 	if t.spec.checkEffect != nil {
 		now, err := rereadCase(ctx, r, subject)
 		if err != nil {
-			return actions.Verifying, prose.Join("The effect cannot be checked.", err.Error())
+			return actions.Verifying, humanize.Join("The effect cannot be checked.", err.Error())
 		}
 		return t.spec.checkEffect(now.Case)
 	}
@@ -48,7 +48,7 @@ func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, tar
 	}
 	fresh, err := r.Reread(ctx, c.node)
 	if err != nil {
-		return actions.Verifying, prose.Join("The effect cannot be checked.", err.Error())
+		return actions.Verifying, humanize.Join("The effect cannot be checked.", err.Error())
 	}
 	c.replaceNode(fresh)
 	name := t.spec.setting.name(fresh)

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // evidence returns the facts attached to every verdict.
@@ -35,7 +35,7 @@ func (c *analysis) evidence() []model.Evidence {
 		out = append(out, own("left behind by a state transfer", strings.Join(l.Value, ", ")))
 	}
 	if room, ok := c.room(); ok {
-		out = append(out, own("room for data", phrase.Bytes(room)))
+		out = append(out, own("room for data", humanize.Bytes(room)))
 	}
 	for _, p := range c.Peers {
 		out = append(out, model.Evidence{Node: p.Address, Variable: "group port", Value: answerWords[p.Answer]})

@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/preflight/trial"
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Latent returns what would fail the next start of a member that works now, or its next SST in either role. It needs
@@ -67,7 +67,7 @@ func (c *analysis) misspelledOptions(self *Donor) (faults []trial.Fault) {
 	known := slices.Sorted(maps.Keys(model.ProviderOptions(self.Setting("wsrep_provider_options"))))
 	options, _ := trial.Parse(c.option("wsrep_provider_options"))
 	for _, o := range options {
-		if meant := phrase.Nearest(o.Name, known); meant != o.Name && listedOptions().MatchString(meant) {
+		if meant := humanize.Nearest(o.Name, known); meant != o.Name && listedOptions().MatchString(meant) {
 			faults = append(faults, trial.Fault{
 				Text: "its Galera library has no option " + model.Printable(o.Name, 60),
 				Cure: "Correct wsrep_provider_options: did you mean " + meant + "?",

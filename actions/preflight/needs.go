@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Around is what a join depends on beyond the node's own files.
@@ -132,7 +132,7 @@ func (c *analysis) unitLacks() []lack {
 	return []lack{{
 		reason: "after-boot", weight: fatal, atStart: !c.Bootstrapping,
 		text: "its unit refuses to start a server without a seqno in grastate.dat in the first five minutes after a boot",
-		do:   "Start it in " + phrase.Span(left) + ". Do not bootstrap it or edit grastate.dat to get past that.",
+		do:   "Start it in " + humanize.Span(left) + ". Do not bootstrap it or edit grastate.dat to get past that.",
 	}}
 }
 

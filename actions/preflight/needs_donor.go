@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // donorLacks checks the member that would serve. Galera's choice can change by the time of the start, so a lack is
@@ -102,7 +102,7 @@ func diskLacks(d *Donor) []lack {
 		l.weight, l.text = fatal, "a donor writes files for a state transfer, but the disk of "+d.Name+" is full"
 	case d.Disk.Value.Full():
 		l.weight = doubtful
-		l.text = "a donor writes files for a state transfer, but " + d.Name + " has only " + phrase.Bytes(free) + " free"
+		l.text = "a donor writes files for a state transfer, but " + d.Name + " has only " + humanize.Bytes(free) + " free"
 	default:
 		return nil
 	}
@@ -150,7 +150,7 @@ func accountLack(d *Donor) lack {
 	case slices.ContainsFunc(d.Accounts.Value, func(a ask.Account) bool { return a.User == user && a.Locked == model.On }):
 		l.text, l.do = what+", "+user+", is locked", "Unlock it, or correct wsrep_sst_auth."
 	case missing != nil:
-		l.text, l.do = what+", "+user+", lacks "+phrase.And(missing), "Grant it "+strings.Join(missing, ", ")+" on *.*."
+		l.text, l.do = what+", "+user+", lacks "+humanize.And(missing), "Grant it "+strings.Join(missing, ", ")+" on *.*."
 	case hasOtherPassword(d, user): // the running server may have been given the right one
 		l.weight, l.text = doubtful, "wsrep_sst_auth in the option files of "+d.Name+" has a wrong password for "+user
 		l.do = "Correct it there, and in the running server."

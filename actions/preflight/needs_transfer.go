@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func usesRsync(method string) bool { return method == "rsync" || method == "rsync_wan" }
@@ -93,8 +93,8 @@ func programLacks(where string, t *host.Transfer, needed [][]string) []lack {
 	switch certified := cmp.Or(t.Options["tcert"], t.Options["ssl_cert"]) != ""; {
 	case missing != nil:
 		return []lack{{
-			reason: "program-missing", weight: fatal, do: "Install " + phrase.And(missing) + " on " + where + ".",
-			text: "the state transfer needs " + phrase.And(missing) + ", which " + where + " does not have",
+			reason: "program-missing", weight: fatal, do: "Install " + humanize.And(missing) + " on " + where + ".",
+			text: "the state transfer needs " + humanize.And(missing) + ", which " + where + " does not have",
 		}}
 	case certified && t.Options["ssl_mode"] == "" && usesRsync(strings.TrimPrefix(needed[0][0], "wsrep_sst_")) &&
 		!slices.Contains(t.Programs.Value, "stunnel"):

@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // checkSST fills in the verdict for an SST, checking that it fits on disk.
@@ -21,15 +21,15 @@ func (c *analysis) checkSST(v *Verdict) {
 	case exact && known && need > room, exact && !known && need > disk.Value.Size:
 		v.Kind, v.Reason = Fails, reason.NoRoom
 		v.Text = "it needs " + what + ", but its file system has room for " +
-			phrase.Bytes(cmp.Or(room, disk.Value.Size)) +
+			humanize.Bytes(cmp.Or(room, disk.Value.Size)) +
 			": the transfer would fail, with the node's own data already gone"
 		v.Do = []string{"Make room on the file system of " + c.State.DataDir.Value.Path + " before it starts."}
 	case need > max(room, disk.Value.Free):
 		v.RoomUnknown = true
 		v.Text += "; whether the copy fits is unknown: it needs " + what + ", and " +
-			phrase.Bytes(disk.Value.Free) + " are free"
+			humanize.Bytes(disk.Value.Free) + " are free"
 	case known && float64(need) > 0.9*float64(room):
-		v.Text += "; that fills more than 90% of the available " + phrase.Bytes(room)
+		v.Text += "; that fills more than 90% of the available " + humanize.Bytes(room)
 	}
 }
 
@@ -37,7 +37,7 @@ func (c *analysis) checkSST(v *Verdict) {
 func (c *analysis) copySize() (bytes int64, what string, exact bool) {
 	if c.Size.Known {
 		need, more := c.spaceNeeded()
-		what = "a full copy of " + phrase.Bytes(c.Size.V) + " and " + phrase.Bytes(need-c.Size.V) + " for " + more
+		what = "a full copy of " + humanize.Bytes(c.Size.V) + " and " + humanize.Bytes(need-c.Size.V) + " for " + more
 		return need, what, true
 	}
 	if c.Around == nil {
@@ -45,10 +45,10 @@ func (c *analysis) copySize() (bytes int64, what string, exact bool) {
 	}
 	for _, d := range c.Around.Donors {
 		if d.Size.Known {
-			return WithMargin(d.Size.V), "the data of " + d.Name + ", " + phrase.Bytes(d.Size.V), true
+			return WithMargin(d.Size.V), "the data of " + d.Name + ", " + humanize.Bytes(d.Size.V), true
 		}
 		if used := d.Disk.Value.Size - d.Disk.Value.Free; bytes == 0 && used > 0 {
-			bytes, what = WithMargin(used), "the data of "+d.Name+", at most "+phrase.Bytes(used)
+			bytes, what = WithMargin(used), "the data of "+d.Name+", at most "+humanize.Bytes(used)
 		}
 	}
 	return bytes, what, false

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -14,11 +14,10 @@ import (
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // job keeps a rule in all ProxySQLs, and removes it when the brake acts or the run ends.
@@ -107,7 +106,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	j.keep(ctx, false)
 	for i := range j.keepers {
 		if k := &j.keepers[i]; k.mayHave {
-			r.Note = prose.Join(r.Note, "The rule may be left in "+k.name()+". Any console then offers to remove it.")
+			r.Note = humanize.Join(r.Note, "The rule may be left in "+k.name()+". Any console then offers to remove it.")
 		}
 	}
 	return j.Outcome(r.Runner.Latest(), j.report(r.Runner.Latest()))
@@ -213,14 +212,14 @@ func (j *job) report(s *model.Snapshot) sweep.Report {
 	copies, before := j.Copies(s)
 	stillRun := copies > max(before/2, 1)
 	report.Settles, status.Lingers = stillRun && j.Age() < oldCopiesEndWithin, stillRun && j.mayKill(s)
-	report.Count = phrase.Int(matched) + " matched"
-	report.Text = phrase.Number(int(matched), "statement has", "statements have") + " matched. " +
-		phrase.Number(int(copies), "copy runs", "copies run") + " now. " + describePlaces(has)
+	report.Count = humanize.Int(matched) + " matched"
+	report.Text = humanize.Number(int(matched), "statement has", "statements have") + " matched. " +
+		humanize.Number(int(copies), "copy runs", "copies run") + " now. " + describePlaces(has)
 	j.worked = j.worked || len(has) > 0
 	isThere := len(has) > 0
 	status.InPart = report.Err != nil && j.worked && isThere == j.wanted // there while wanted, and gone afterwards
 	if status.InPart {
-		report.Text, report.Err = prose.Join(report.Text, "It failed in "+model.Printable(report.Err.Error(), 300)), nil
+		report.Text, report.Err = humanize.Join(report.Text, "It failed in "+model.Printable(report.Err.Error(), 300)), nil
 	}
 	j.status.Store(status)
 	return report
@@ -230,7 +229,7 @@ func describePlaces(names []string) string {
 	if len(names) == 0 {
 		return "No ProxySQL has the rule now."
 	}
-	return "The rule is in " + phrase.And(names) + "."
+	return "The rule is in " + humanize.And(names) + "."
 }
 
 // oldCopiesEndWithin is the time that the copies from before the rule get to end, and to free their place in the pool.

@@ -11,13 +11,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Why a query rule is refused.
@@ -98,14 +97,14 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 		names[i] = one.Name
 	}
 	p.Action, p.Subject, p.Word = clue.RefuseStatement, j, p.Cluster
-	p.Title = "Roll back each transaction of " + mark.User(o.user) + " that sends this, in " + phrase.Some(names)
-	statements := "INSERT INTO mysql_query_rules for " + phrase.Count(len(o.Digests), "digest") +
+	p.Title = "Roll back each transaction of " + mark.User(o.user) + " that sends this, in " + humanize.Some(names)
+	statements := "INSERT INTO mysql_query_rules for " + humanize.Count(len(o.Digests), "digest") +
 		"; LOAD MYSQL QUERY RULES TO RUNTIME"
 	if form == Divert {
-		p.Title = "Divert this statement of " + mark.User(o.user) + " in " + phrase.Some(names)
+		p.Title = "Divert this statement of " + mark.User(o.user) + " in " + humanize.Some(names)
 		statements += "; lower mysql-connect_timeout_server_max; LOAD MYSQL VARIABLES TO RUNTIME"
 	}
-	p.Steps = []actions.Step{{Node: cmp.Or(o.Nodes...), Name: phrase.Some(names), Text: statements}}
+	p.Steps = []actions.Step{{Node: cmp.Or(o.Nodes...), Name: humanize.Some(names), Text: statements}}
 	o.addEffects(s, p, form)
 	p.Undo = "All is taken back when this step ends. If it is left, any console reports it, and can take it back."
 	p.Reject(o.whyNot(s, form))
@@ -115,7 +114,7 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 	}
 	if relieves || session.ReadOnly { // otherwise they are the refusal
 		for _, text := range o.obstacles() {
-			risk.Add(p, prose.Sentence(text))
+			risk.Add(p, humanize.Sentence(text))
 		}
 	}
 	if !relieves {
@@ -169,7 +168,7 @@ func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
 		rule := j.rule("hand", j.offer.looked, wait)
 		rule.Text = ""
 		lines = slices.Concat(lines,
-			[]string{"-- on the admin port of " + phrase.And(names.Of[wait]) + "; this rule does not end by itself"},
+			[]string{"-- on the admin port of " + humanize.And(names.Of[wait]) + "; this rule does not end by itself"},
 			pasteable(rule.Statements()), []string{"-- to undo, later:"})
 		for _, line := range pasteable(balancer.Removal(rule.QueryRule)) { // or one paste would do both
 			lines = append(lines, "-- "+line)

@@ -9,11 +9,11 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // PlanRemoval returns the plan to remove a query rule from each ProxySQL that has it. For the zero rule, it only
@@ -44,7 +44,7 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule clue.QueryRule
 	}
 	p.Effects = []string{"Digest " + rule.Digest + " of " + mark.User(rule.User) + " reaches the servers again."}
 	if rule.Wait > 0 {
-		p.Effects = append(p.Effects, "Clients wait "+phrase.Span(rule.Wait)+" for a connection again.")
+		p.Effects = append(p.Effects, "Clients wait "+humanize.Span(rule.Wait)+" for a connection again.")
 	}
 	p.Effects, p.Undo = append(p.Effects, "Other people's pending edits stay pending."), "Add the rule again."
 	risk.Add(p, "Unless the statement is fixed, the overload comes back.")

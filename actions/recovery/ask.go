@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/prose"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // planner turns what a family of situations wants into a guarded step. The families do not see the evidence or the
@@ -32,11 +31,11 @@ type planner interface {
 // askRead asks to read hosts.
 func askRead(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes),
+		Kind: steps.Ask, Title: "Read the " + humanize.Agree(len(nodes), "host", "hosts") + " of " + names(nodes),
 		Found: rowsOf(nodes), Means: means,
 		Agreed:   true,
 		Will:     []string{"galeratop reads files and lists processes. Nothing is changed."},
-		Question: &steps.Question{Need: steps.NeedRead, Nodes: ids(nodes), Text: "read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes)},
+		Question: &steps.Question{Need: steps.NeedRead, Nodes: ids(nodes), Text: "read the " + humanize.Agree(len(nodes), "host", "hosts") + " of " + names(nodes)},
 	}
 }
 
@@ -52,7 +51,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 			return m
 		}
 	}
-	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
+	title := "Recover the " + humanize.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
 		return refuse(actions.CodeReadOnly, title, "This console is read-only, so it cannot run a server, "+
 			"not even briefly.",
@@ -65,12 +64,12 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Title: title, Found: rowsOf(nodes), Means: means,
 		Will: []string{
-			phrase.Agree(len(nodes), "The", "Each") + " server runs its crash recovery and exits. " +
+			humanize.Agree(len(nodes), "The", "Each") + " server runs its crash recovery and exits. " +
 				"It joins no cluster and takes no clients.",
 		},
 		Question: &steps.Question{
 			Need: steps.NeedPosition, Nodes: ids(nodes), Answers: []string{word},
-			Text: "recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes),
+			Text: "recover the " + humanize.Agree(len(nodes), "position", "positions") + " of " + names(nodes),
 		},
 	}
 }
@@ -149,7 +148,7 @@ func (ms members) refusePlan(m steps.Move) *steps.Move {
 	members := ms.inState(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {
 		m.Kind, m.Title, m.Node, m.Order, m.Plan = steps.Watch, "Waiting for "+members[i].Name+" to be Synced: it is a donor", members[i].ID, nil, nil
-		m.Code, m.Means = "donor-busy", prose.Join(reason, "That may change when the transfer is over.")
+		m.Code, m.Means = "donor-busy", humanize.Join(reason, "That may change when the transfer is over.")
 	}
 	return &m
 }
@@ -188,7 +187,7 @@ func (ms members) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	return &steps.Move{
 		GivesUp: about,
 		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: m.Title + " (confirm a risk first)",
-		Found: m.Found, Means: prose.Sentence(m.Plan.Refusal()),
+		Found: m.Found, Means: humanize.Sentence(m.Plan.Refusal()),
 		Will:     []string{condition + ", type " + quoted(asked.Words) + "."},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Dead: asked.Dead, Risk: asked.Risk, Text: "declare it"},

@@ -17,12 +17,12 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Assistant is the steps.Guide of a recovery. It keeps the host readings and the operator's choices, and takes the
@@ -69,7 +69,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	if s := e.Snapshot; s != nil {
 		// The same limit as the runner applies to plans.
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
-			e.Stale = "The last sample of the cluster is " + phrase.Span(age) + " old, which is too old to act on."
+			e.Stale = "The last sample of the cluster is " + humanize.Span(age) + " old, which is too old to act on."
 		}
 		mayBeOut := len(s.Balancers) > 0 || slices.ContainsFunc(s.Nodes, judge.Rejects)
 		if audit := a.Runner.Options.Audit; audit != nil && mayBeOut {

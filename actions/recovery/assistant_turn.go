@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // lastTry is what came of the step that was confirmed last.
@@ -21,7 +21,7 @@ type lastTry struct {
 // explain adds the reason to a move that proposes the same step again, whichever way that has come to nothing.
 func (t lastTry) explain(m *steps.Move) *steps.Move {
 	if t.result.Stage != actions.Done && t.isRepeatedBy(m) {
-		m.Failed = prose.Join("The try at "+t.at.Local().Format(time.TimeOnly)+" did not succeed.", t.reason())
+		m.Failed = humanize.Join("The try at "+t.at.Local().Format(time.TimeOnly)+" did not succeed.", t.reason())
 	}
 	return m
 }

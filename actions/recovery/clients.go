@@ -10,11 +10,10 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // balancing has the steps that move clients: at the load balancers, or at the servers if there are none.
@@ -63,7 +62,7 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 		return out
 	}
 	if out := traffic.StillOut(l.snapshot, l.journal, part); m.Kind == steps.Done && len(out) > 0 {
-		m.Means = prose.Join(append(out, m.Means)...)
+		m.Means = humanize.Join(append(out, m.Means)...)
 	}
 	return m
 }
@@ -153,7 +152,7 @@ func (l *balancing) keepOut(next *steps.Move) *steps.Move {
 	}
 	return l.act(o, steps.Move{
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found,
-		Means: "The start of " + n.Name + " can move the writes of " + phrase.And(back) + " to another node, " +
+		Means: "The start of " + n.Name + " can move the writes of " + humanize.And(back) + " to another node, " +
 			"while some clients stay behind. Taking " + n.Name + " out first prevents two writers.",
 		Will: []string{n.Name + " is started next, and gets clients again when it is Synced and has caught up."},
 	})
@@ -194,7 +193,7 @@ func sendAgain(places []actions.Place, n *node) string {
 	for _, p := range places {
 		at = lists.AppendNew(at, p.Balancer)
 	}
-	return phrase.And(at) + phrase.Agree(len(at), " sends", " send") + " clients to " + n.Name + " again."
+	return humanize.And(at) + humanize.Agree(len(at), " sends", " send") + " clients to " + n.Name + " again."
 }
 
 // worthAsking reports whether a plan may run, now or after a declaration.

@@ -9,9 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // fullCrash handles a cluster with no node in a group: all are stopped, crashed, or waiting for the others. Every
@@ -76,7 +75,7 @@ func (cr *crash) requireHosts() *steps.Move {
 		return nil
 	}
 	n := list[0]
-	means := prose.Join("It is unknown whether the server of "+n.Name+" runs", n.hostError(), crashMeans)
+	means := humanize.Join("It is unknown whether the server of "+n.Name+" runs", n.hostError(), crashMeans)
 	return cr.reach.askUnreadable(n, list, means, lostOrSplit(n))
 }
 
@@ -99,7 +98,7 @@ func (cr *crash) stopServers() *steps.Move {
 		Title: "Waiting for " + n.Name + ": its server runs but is not in the cluster",
 		Means: "After a crash, the servers re-form their cluster once all its last members run. " +
 			"A server that finds no cluster exits after 30s.",
-		Will: []string{"If nothing changes for " + phrase.Span(stallLimit) + ", the next step stops " + n.Name + "."},
+		Will: []string{"If nothing changes for " + humanize.Span(stallLimit) + ", the next step stops " + n.Name + "."},
 	}
 	out := stopOfAll(list, m.Found)
 	if n.loops() {
@@ -133,7 +132,7 @@ func stopOfAll(list members, found []model.Evidence) steps.Move {
 		}
 	}
 	if len(rest) > 0 {
-		out.Will = []string{names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " then stopped in the same way, " +
+		out.Will = []string{names(rest) + " " + humanize.Agree(len(rest), "is", "are") + " then stopped in the same way, " +
 			"unless the cluster re-forms."}
 	}
 	return out

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // candidate is a stopped node with an exact position.
@@ -53,7 +53,7 @@ func bestCandidate(all []candidate) candidate {
 	return slices.MinFunc(all, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn),
 			bit(a.isDamaged())-bit(b.isDamaged()), bit(b.cannotJoin())-bit(a.cannotJoin()),
-			phrase.CompareNatural(a.Name, b.Name))
+			humanize.CompareNatural(a.Name, b.Name))
 	})
 }
 
@@ -90,7 +90,7 @@ func (ms members) coverStarts(m *steps.Move, first *node) {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}
 	if len(rest) > 0 {
-		m.Will = append(m.Will, names(rest)+" "+phrase.Agree(len(rest), "is", "are")+
+		m.Will = append(m.Will, names(rest)+" "+humanize.Agree(len(rest), "is", "are")+
 			" then started, one node at a time. You confirm an SST separately.")
 	}
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const flushVariable = "innodb_flush_log_at_trx_commit"
@@ -98,12 +98,12 @@ func lostIfCrashed(nodes []*node) string {
 	const lost = "Commits of the last second or so before a crash may be lost"
 	switch {
 	case len(loose) > 0:
-		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1).", lost, phrase.And(loose),
+		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1).", lost, humanize.And(loose),
 			flushVariable)
 	case len(undoing) > 0:
-		return fmt.Sprintf("%s: PXC 5.7 with a binary log can roll them back on %s.", lost, phrase.And(undoing))
+		return fmt.Sprintf("%s: PXC 5.7 with a binary log can roll them back on %s.", lost, humanize.And(undoing))
 	case len(untold) > 0:
-		return fmt.Sprintf("%s, unless %s was 1 on %s. Its value is unknown.", lost, flushVariable, phrase.And(untold))
+		return fmt.Sprintf("%s, unless %s was 1 on %s. Its value is unknown.", lost, flushVariable, humanize.And(untold))
 	}
 	return ""
 }

@@ -6,10 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // dataDirByHand expands, in the shell of a node's host, to its data directory: that of the options, or else the
@@ -56,7 +55,7 @@ func (cr *crash) byHand() *steps.Move {
 		crashMeans, cr.members, list)
 	m.Lost = []string{
 		"Every write beyond the seqno of the node that you bootstrap is lost. Check all nodes first.",
-		prose.Sentence(effect.ReturnWarning("a node that you cannot check")),
+		humanize.Sentence(effect.ReturnWarning("a node that you cannot check")),
 	}
 	if text := lostIfCrashed(cr.members); text != "" {
 		m.Lost = append(m.Lost, text)
@@ -68,7 +67,7 @@ func (cr *crash) byHand() *steps.Move {
 func (cr *crash) askAllStopped() *steps.Move {
 	const risk = "If a member still runs, there will be two clusters. If a member is left out, " +
 		"its newest writes are lost."
-	every := phrase.And(append(eachName(cr.members), cr.arbitratorHosts...))
+	every := humanize.And(append(eachName(cr.members), cr.arbitratorHosts...))
 	return &steps.Move{
 		Kind: steps.Ask, Code: "all-stopped", Name: "No known node answers",
 		Title: "Are these all members, and is each stopped?",

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -316,8 +316,8 @@ func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
 }
 
 func TestTheFirstNodeIsAlwaysTheMostAdvanced(t *testing.T) {
-	short.Skip(t)
-	worlds := short.Count(5_000)
+	testkit.SkipIfShort(t)
+	worlds := testkit.ShortCount(5_000)
 	chosen, asked, refused := 0, 0, 0
 	for seed := range uint64(worlds) {
 		r := rand.New(rand.NewPCG(seed, 7)) //nolint:gosec // worlds to try, no secrets

@@ -4,8 +4,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -56,7 +56,7 @@ const copyByHand = "keeps a copy beside its data directory, since an SST may rep
 
 // rejoinBySST stops a node, and forces an SST.
 func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
-	means := prose.Join(n.Name+" must be rebuilt, since "+why, copyMeans)
+	means := humanize.Join(n.Name+" must be rebuilt, since "+why, copyMeans)
 	if !n.reachable {
 		keep, forget := sstCommands(n.Node)
 		return j.reach.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n},

@@ -8,8 +8,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -270,7 +270,7 @@ func (b *ballot) decided() *steps.Move {
 	m := b.refusal(codeHeldUp, right)
 	m.Node, m.Lost, m.GivesUp = best.ID, b.lostByDeclared(best.Seqno), b.deadIDs()
 	for _, n := range b.lostAhead(best.Position) {
-		m.Lost = append(m.Lost, prose.Sentence(effect.ReturnWarning(n.Name)))
+		m.Lost = append(m.Lost, humanize.Sentence(effect.ReturnWarning(n.Name)))
 	}
 	elects := playbook.Elects(b.manager.Manager)
 	switch {

@@ -8,11 +8,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // blind handles a snapshot that is missing, stale or incomplete.
@@ -57,7 +56,7 @@ func lockedOut(w *world) *steps.Move {
 		return m
 	}
 	return refuse(
-		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
+		"rejected", names(shut)+" "+humanize.Agree(len(shut), "runs", "run")+", state unknown",
 		"A server is running there but refuses the login. It may be Primary; nothing is done until that is known.", shut,
 		"Fix the account, certificate or limit that the error names. The recovery then continues by itself.",
 		w.reach.loginAdvice())
@@ -130,17 +129,17 @@ func healthy(w *world) *steps.Move {
 	}
 	words, proven := w.equality(members)
 	_, noDoubt := w.survivorsEqual()
-	serving := phrase.Some(eachName(members))
+	serving := humanize.Some(eachName(members))
 	m := &steps.Move{
 		Kind: steps.Done, Found: append(rowsOf(w.members), row("", "rows", words)),
-		Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component",
+		Title: serving + " " + humanize.Agree(len(members), "is", "are") + " Synced in one Primary Component",
 	}
 	m.Found = append(m.Found, row("", "clients", "admitted by "+names(w.writers())+", going by settings and state"))
 	m.Will = slices.Concat(leftHolds(members), w.stillClosed(), w.leftToDo(w.left))
 	var means []string
 	if len(behind) > 0 {
-		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
-		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
+		m.Title = serving + " " + humanize.Agree(len(members), "is", "are") + " in one Primary Component"
+		means = append(means, names(behind)+" "+humanize.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
 	}
 	w.recallArbitrator(m)
 	switch {
@@ -155,7 +154,7 @@ func healthy(w *world) *steps.Move {
 			"by SST, one at a time.")
 	default:
 		m.Code, m.Title = "incomplete", "The cluster is up, without "+names(left)+". "+m.Title
-		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out.")
+		means = append(means, names(left)+" "+humanize.Agree(len(left), "was", "were")+" declared lost and left out.")
 	}
 	for _, n := range left {
 		means = append(means, n.ifItReturns())
@@ -193,7 +192,7 @@ func (n *node) ifItReturns() string {
 	case p.NewHistory:
 		return "If " + n.Name + " starts again, an SST overwrites its data."
 	}
-	return prose.Sentence(effect.ReturnWarning(n.Name))
+	return humanize.Sentence(effect.ReturnWarning(n.Name))
 }
 
 // isSerious reports whether a finding calls for a recovery, or is a critical fault.

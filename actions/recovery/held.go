@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -109,7 +109,7 @@ func warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 	}
 	const text = "The data of %s is lost if Puppet or a reboot starts it, so disable those now. " +
 		"galeratop cannot hold the node: %v"
-	m.Lost = withRisk(m.Lost, prose.Sentence(fmt.Sprintf(text, n.Name, n.reading.NoHold)))
+	m.Lost = withRisk(m.Lost, humanize.Sentence(fmt.Sprintf(text, n.Name, n.reading.NoHold)))
 	m.Agreed = m.Agreed && n.reading.Service.HoldFile() == ""
 	return m
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/prose"
 )
 
 // A node that is declared lost may be ahead, and its host may start it at any time. If the cluster has kept its history,
@@ -47,7 +47,7 @@ func (cr *crash) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0.")
 	anew := cr.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
 	if anew.Kind != steps.Act {
-		plain.Will = append(plain.Will, prose.Join("A new history would keep "+names(lost)+" out, "+
+		plain.Will = append(plain.Will, humanize.Join("A new history would keep "+names(lost)+" out, "+
 			"but none can be started.", anew.Means))
 		return plain
 	}

@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/hostport"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // reach has the questions and the advice for hosts that cannot be read, or be acted on.
@@ -160,13 +160,13 @@ func (w *world) askFormerMembers() *steps.Move {
 		return nil
 	}
 	return w.reach.askOtherMembers("Only "+n.Name+" is known, but its error log shows it was in a cluster with "+
-		phrase.Some(others)+".", others)
+		humanize.Some(others)+".", others)
 }
 
 // askOtherMembers asks for the rest of a cluster of which one node is known. others are their names, if a log has them.
 func (a *reach) askOtherMembers(means string, others []string) *steps.Move {
 	const risk = "If another member runs, there are two clusters, and the writes of one of them will be lost."
-	title, words := "Look at "+phrase.Some(others)+" too", append(make([]string, 0, len(others)+1), a.overSSH())
+	title, words := "Look at "+humanize.Some(others)+" too", append(make([]string, 0, len(others)+1), a.overSSH())
 	for _, name := range others {
 		words = append(words, access.Host(loginLike(a.loginOf(a.members[0]), a.members[0].OwnName(), name)))
 	}

@@ -1,12 +1,12 @@
 package recovery
 
 import (
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
-func names(nodes []*node) string { return phrase.And(eachName(nodes)) }
+func names(nodes []*node) string { return humanize.And(eachName(nodes)) }
 
 func eachName(nodes []*node) []string { return lookup.Names(modelNodes(nodes)) }
 

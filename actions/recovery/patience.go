@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // These checks see each move last. They keep a default from cutting work short, or from stopping the clients' writes.
@@ -50,7 +50,7 @@ func awaitShutdown(n *node, kill *steps.Move) *steps.Move {
 		Title: "Waiting for " + n.Name + " to shut down", Found: rowsOf([]*node{n}),
 		Means: "A server writes its dirty pages before it exits. With a large buffer pool, that takes many minutes.",
 		Will: []string{"A kill is proposed only when the server has done no I/O for " +
-			phrase.Span(clue.StallLimit) + "."},
+			humanize.Span(clue.StallLimit) + "."},
 	}
 	if work := n.Found.Work; work != nil && work.Unread {
 		wait.Will = []string{"The server's /proc/PID/io cannot be read, so no kill is proposed. " +
@@ -58,7 +58,7 @@ func awaitShutdown(n *node, kill *steps.Move) *steps.Move {
 	}
 	if n.waitsOutside() {
 		wait.Means = "It waits for a Primary Component, and has not begun its shutdown."
-		wait.Will = []string{"If " + n.Name + " ignores the stop for " + phrase.Span(stallLimit) + ", " +
+		wait.Will = []string{"If " + n.Name + " ignores the stop for " + humanize.Span(stallLimit) + ", " +
 			"a kill is proposed."}
 	}
 	return wait
@@ -134,7 +134,7 @@ func (n *node) sstMethod() string {
 func (n *node) dataSize() string {
 	if n.latest != nil && n.latest.State != nil {
 		if size := n.latest.State.Data.Value.Size; size > 0 {
-			return "about " + phrase.Bytes(size)
+			return "about " + humanize.Bytes(size)
 		}
 	}
 	return "all files"
@@ -142,7 +142,7 @@ func (n *node) dataSize() string {
 
 // priceOfSST says what the first SST from a founder costs.
 func priceOfSST(founder *node, rest members) string {
-	text := names(rest) + " then " + phrase.Agree(len(rest), "needs", "need") + " an SST, in which " +
+	text := names(rest) + " then " + humanize.Agree(len(rest), "needs", "need") + " an SST, in which " +
 		founder.dataSize() + " are copied. "
 	if method := rest[0].sstMethod(); progress.LocksDonor(method) {
 		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " + sst.Method +

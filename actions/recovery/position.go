@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // rowsOf returns the state of each node as evidence.
@@ -66,7 +66,7 @@ func hostRows(n *node) []model.Evidence {
 		out = append(out, row(n.Name, "held", text))
 	}
 	if s.Leftovers.Known() && len(s.Leftovers.Value) > 0 {
-		out = append(out, row(n.Name, "left behind", phrase.And(s.Leftovers.Value)))
+		out = append(out, row(n.Name, "left behind", humanize.And(s.Leftovers.Value)))
 	}
 	if s.Bootstraps.Known() && s.Bootstraps.Value != "" {
 		out = append(out, row(n.Name, "next start", s.Bootstraps.Value))

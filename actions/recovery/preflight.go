@@ -10,9 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/hostport"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
 )
 
@@ -41,7 +40,7 @@ func (j *rejoin) refuseJoin(n *node) *steps.Move {
 }
 
 func refuseStart(n *node, verdict actions.Check) *steps.Move {
-	m := refuse(verdict.Code, "Fix this before "+n.Name+" is started", prose.Join(n.Name+
+	m := refuse(verdict.Code, "Fix this before "+n.Name+" is started", humanize.Join(n.Name+
 		" must not be started yet.", verdict.Evidence),
 		[]*node{n}, "Fix that on the host of "+n.Name+", and make sure that configuration management does not undo it.",
 		checkAgain)
@@ -61,7 +60,7 @@ func (w *world) locateEmptyAddress(m *steps.Move) {
 	}
 	line := "wsrep_cluster_address=" + w.memberList()
 	if places := n.reading.State.EmptyAddresses; len(places) > 0 {
-		m.Title += ": correct " + phrase.And(places)
+		m.Title += ": correct " + humanize.And(places)
 		m.Will = slices.Insert(m.Will, 0, "This line belongs there: "+line)
 		return
 	}

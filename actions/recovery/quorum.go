@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const quorumMeans = "No node that answers is in a Primary Component, so none of them takes writes. " +
@@ -79,8 +79,8 @@ func quorumSettles(w *world) *steps.Move {
 // quorumUnread reads the hosts of unreachable nodes, which may be Primary or have more writes.
 func quorumUnread(w *world) *steps.Move {
 	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
-		return askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+
-			" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+
+		return askRead(list, "Whether "+names(list)+" "+humanize.Agree(len(list), "is", "are")+
+			" stopped, or Primary somewhere else, can only be seen on the "+humanize.Agree(len(list), "host", "hosts")+". "+
 			quorumMeans)
 	}
 	return nil
@@ -235,7 +235,7 @@ func (ms members) mostAdvanced() *node {
 			bit(b.knowsHistory())-bit(a.knowsHistory()),
 			bit(a.abandoned)-bit(b.abandoned),
 			cmp.Compare(b.Status().ClusterSize.Or(0), a.Status().ClusterSize.Or(0)),
-			phrase.CompareNatural(a.Name, b.Name))
+			humanize.CompareNatural(a.Name, b.Name))
 	})
 }
 

@@ -13,11 +13,10 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // rejoin has the steps that bring one node back into a running cluster.
@@ -62,7 +61,7 @@ func leftovers(w *world) *steps.Move {
 			Title: "Clean up after a failed state transfer on " + n.Name, Found: rowsOf([]*node{n}),
 			Means: "A state transfer to " + n.Name + " died. The files that it left make the next transfer fail.",
 			Will: []string{
-				"These files are removed: " + phrase.And(left) + ".",
+				"These files are removed: " + humanize.And(left) + ".",
 				"The data of " + n.Name + " is incomplete, so it is then started and gets an SST.",
 			},
 			Lost: noLoss(),
@@ -134,7 +133,7 @@ func stopped(w *world) *steps.Move {
 	}
 	for _, n := range w.startable() {
 		if a := n.harmlessEnd(); a != nil {
-			m.Means = prose.Join(n.Name+" is down: "+a.Cause(), m.Means)
+			m.Means = humanize.Join(n.Name+" is down: "+a.Cause(), m.Means)
 		}
 	}
 	return m
@@ -402,7 +401,7 @@ func hung(w *world) *steps.Move {
 			m.Means = "Its process is frozen, by a signal or a debugger, and does nothing until you continue it: kill -CONT " + server.PID + " on its host."
 		}
 		if scripts := server.Scripts; len(scripts) > 0 {
-			m.Found = append(m.Found, row(n.Name, "state transfer", "scripts running as process "+phrase.And(scripts)))
+			m.Found = append(m.Found, row(n.Name, "state transfer", "scripts running as process "+humanize.And(scripts)))
 			if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return o.Status().State() == model.StateDonor }) {
 				m.Found = append(m.Found, row("", "donor", "no member that answers is sending to it now: it is preparing what it received, or is stuck waiting"))
 			}
@@ -427,7 +426,7 @@ func silent(w *world) *steps.Move {
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(a.live) - bit(b.live) }) // a missing node comes first
 	for _, n := range list {
 		return w.reach.askUnreadable(n, []*node{n},
-			prose.Join("The cluster runs without "+n.Name, "It is unknown whether its server runs", n.hostError()),
+			humanize.Join("The cluster runs without "+n.Name, "It is unknown whether its server runs", n.hostError()),
 			n.Name+" is left out, and the cluster continues without it.")
 	}
 	rejecting := w.inState(rejectsUs)

@@ -9,9 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/backup"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // replaces reports whether an order forces an SST.
@@ -85,7 +84,7 @@ func (j *rejoin) actWithCopy(order steps.Order, m steps.Move, lost loss.Verdict)
 		Kind: steps.Ask, Code: loss.CodeNoCopy, Node: n.ID, Title: "Keep no copy of " + n.Name, Found: m.Found,
 		Will: []string{
 			"If the data of " + n.Name + " is of no value, type " + quoted(words) + ".",
-			prose.Sentence(backup.Brief(j.snapshot)),
+			humanize.Sentence(backup.Brief(j.snapshot)),
 		},
 		Lost: []string{risk}, GivesUp: m.GivesUp,
 		Question: &steps.Question{
@@ -117,7 +116,7 @@ const (
 
 // describeLoss says what the cluster will not have after the SST. A sentence that follows may call that "them".
 func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
-	text := prose.Sentence(n.Name + " may have rows that the cluster lacks, since " + lost.Why)
+	text := humanize.Sentence(n.Name + " may have rows that the cluster lacks, since " + lost.Why)
 	switch lost.Kind {
 	case loss.Restored:
 		text = "The cluster does not get " + restoredData(n) + "."
@@ -125,7 +124,7 @@ func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
 		text = n.uniqueWrites(j.snapshot.Partings)
 	}
 	if tables := n.reading.State.Data.Value.Unreplicated; len(tables) > 0 {
-		text += " The rows of " + phrase.Some(tables) + " may exist only on " + n.Name + "."
+		text += " The rows of " + humanize.Some(tables) + " may exist only on " + n.Name + "."
 	}
 	return text
 }
@@ -139,10 +138,10 @@ func (n *node) uniqueWrites(partings []model.Parting) string {
 	last := n.lastPosition().Seqno
 	for i := range partings {
 		if p := &partings[i]; p.Fork.Known && p.Side(n.ID) >= 0 && countWrites(p.Fork.V, last, n.log) > 0 {
-			return prose.Join("Only "+n.Name+" has "+writesSince(p.Fork, p.Since, model.N(last), n.log), line.text)
+			return humanize.Join("Only "+n.Name+" has "+writesSince(p.Fork, p.Since, model.N(last), n.log), line.text)
 		}
 	}
-	return prose.Join(unsure, line.text)
+	return humanize.Join(unsure, line.text)
 }
 
 // countedWrites is uniqueWrites for a node whose gcache has been read.
@@ -151,7 +150,7 @@ func (n *node) countedWrites() string {
 	if line.count == 0 {
 		return n.Name + " may have rows that the cluster lacks, although its gcache shows no such transaction."
 	}
-	text := phrase.Count(line.count, "transaction") + " exist only on " + n.Name + "."
+	text := humanize.Count(line.count, "transaction") + " exist only on " + n.Name + "."
 	switch {
 	case line.partial:
 		text = "The writes of at least " + text

@@ -15,9 +15,9 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,7 +41,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	m := &steps.Move{
 		Kind: steps.Ask, Code: service.CodeStartFailed, Node: n.ID, Name: failed + ": " + a.Cause(), Question: q,
 		Title: "Fix this first. " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
-		Means: prose.Join(failed+": "+a.Cause(), riskOfSameStart),
+		Means: humanize.Join(failed+": "+a.Cause(), riskOfSameStart),
 		Will: append(cureOf(n, a), "When that is done, or if the cause has gone by itself, type "+
 			quoted(typed.Fixed)+"."),
 	}

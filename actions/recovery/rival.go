@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // soleOperatorWords declares that nobody else is recovering the cluster.
@@ -64,7 +64,7 @@ func lockedByOther(w *world) *steps.Move {
 				"When the work on " + n.Name + " has ended, the next step is shown.",
 			},
 		}
-		if holder.Who == owned.Who() {
+		if holder.Who == statefile.Who() {
 			m.Name = "Another console of your account is working on a node"
 			m.Title = "Waiting for the step that your account (" + holder.Who + ") began on " + n.Name
 			m.Will[0] = "If that console is gone, its lock ends within a minute after its command. " +

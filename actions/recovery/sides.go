@@ -12,11 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -56,7 +55,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		Found: slices.Concat(c.Proof, rowsOf(w.members)),
 		Will: []string{
 			c.Advice, "The other side is stopped and kept from starting. Its data is copied, and it then gets an SST.",
-			prose.Sentence(backup.Brief(w.Snapshot)),
+			humanize.Sentence(backup.Brief(w.Snapshot)),
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
@@ -87,7 +86,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 			m.Will = append(m.Will, "If you keep "+s.Names+", no node serves clients from the last stop until that "+
 				"side runs again.")
 		}
-		lost := cmp.Or(named, phrase.Agree(len(nodes), "its", "their")+" own writes ("+s.OwnWrites+")")
+		lost := cmp.Or(named, humanize.Agree(len(nodes), "its", "their")+" own writes ("+s.OwnWrites+")")
 		m.Lost = append(m.Lost, "If you give up "+s.Label()+", you lose "+lost+".")
 		m.Question.Nodes = append(m.Question.Nodes, ids(nodes)...)
 		m.Question.Answers = append(m.Question.Answers, eachName(nodes)...)
@@ -95,7 +94,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	placed := slices.Concat(slices.Concat(c.sides...), c.earlier)
 	if rest := w.where(func(n *node) bool { return !n.fate.GivenUp && !slices.Contains(placed, n) }); len(rest) > 0 {
 		m.GivesUp = ids(rest)
-		m.Lost = append(m.Lost, "What only "+names(rest)+" "+phrase.Agree(len(rest), "has", "have")+
+		m.Lost = append(m.Lost, "What only "+names(rest)+" "+humanize.Agree(len(rest), "has", "have")+
 			" is lost in any case, because that data is gone or cannot be read.")
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
@@ -189,7 +188,7 @@ func writesSince(fork model.Num, since time.Time, last model.Num, log *apart.Log
 		return "no further writes" + from
 	}
 	// A write-set that lost its certification has a seqno too, and so has a view that the log lacks.
-	count := phrase.Number(int(writes), "transaction or schema change", "transactions and schema changes")
+	count := humanize.Number(int(writes), "transaction or schema change", "transactions and schema changes")
 	return fmt.Sprintf("the write-sets %d to %d, at most %s%s", fork.V, last.V, count, from)
 }
 

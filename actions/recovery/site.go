@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // arbitratorDead is how a plan has a single arbitrator declared dead.
@@ -29,17 +29,17 @@ func (w *world) declareTogether(m *steps.Move, phrases []string) *steps.Move {
 		for i, words := range phrases {
 			who[i] = strings.TrimSuffix(words, nodes.DeadWords(""))
 		}
-		all := phrase.And(who) + " are dead"
-		m.Title, m.GivesUp = "Are "+phrase.And(who)+" permanently lost?", ids(silent)
+		all := humanize.And(who) + " are dead"
+		m.Title, m.GivesUp = "Are "+humanize.And(who)+" permanently lost?", ids(silent)
 		m.Question.Answers = append([]string{all}, phrases...)
 		m.Will = []string{
 			"Restore access to their hosts, or start those hosts, and press Enter to check again.",
 			"If you know that all of them are stopped and will stay stopped, type " + quoted(all) + ".",
 		}
-		m.Lost = []string{"Writes that only " + phrase.And(who) + " have are lost. If they still run, " +
+		m.Lost = []string{"Writes that only " + humanize.And(who) + " have are lost. If they still run, " +
 			"this causes a split brain."}
 		if len(w.primaries) > 0 {
-			m.Lost = []string{phrase.And(who) + " are left out, and the cluster continues without them."}
+			m.Lost = []string{humanize.And(who) + " are left out, and the cluster continues without them."}
 		}
 	}
 	if w.mayHaveQuorum(len(phrases) + len(w.deadIDs())) {

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -51,7 +51,7 @@ func bootstrappedAlone(w *world) *steps.Move {
 	f := w.finding("founded-alone", n.ID)
 	inSides := func(e model.Evidence) bool { return slices.Contains(sideVariables, e.Variable) }
 	m.Found = append(slices.DeleteFunc(slices.Clone(f.Evidence), inSides), m.Found...)
-	m.Means = prose.Join(f.Title, m.Means)
+	m.Means = humanize.Join(f.Title, m.Means)
 	if i := slices.Index(m.Question.Nodes, n.ID); i >= 0 && w.Choices.namedFounder == n.ID {
 		others := names(w.where(func(o *node) bool { return o != n }))
 		m.Title = "Give up " + others + "? You named " + n.Name + ", which started a cluster of its own"

@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // transfer has the steps for a state transfer that is running.
@@ -172,7 +172,7 @@ func joining(w *world) *steps.Move {
 
 func queueSuffix(n *node) string {
 	if q := n.Status().RecvQueue; q.Known && q.V > 0 {
-		return ", " + phrase.Count(int(q.V), "write-set") + " to apply"
+		return ", " + humanize.Count(int(q.V), "write-set") + " to apply"
 	}
 	return ""
 }
@@ -222,7 +222,7 @@ func (x *transfer) watchTransfer(t *model.Transfer) *steps.Move {
 	}
 	m := &steps.Move{
 		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID,
-		Title: title + ", for " + phrase.Span(x.snapshot.At.Sub(t.Since)), Found: rowsOf(x.members),
+		Title: title + ", for " + humanize.Span(x.snapshot.At.Sub(t.Since)), Found: rowsOf(x.members),
 		Means: "One node rejoins at a time: a second joiner would take a second donor out of service. " +
 			"A large SST takes hours.",
 	}
@@ -342,7 +342,7 @@ func unreadHosts(w *world) *steps.Move {
 	if len(list) == 0 || len(w.primaries) != 1 || !w.hasHostAccess() {
 		return nil
 	}
-	shows := phrase.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")
+	shows := humanize.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")
 	m := askRead(list, "No answer from "+names(list)+". "+shows+" stopped, starting or hung.")
 	m.Will = append(m.Will, "The hosts of the Synced members are read too, since one of them will be the donor.")
 	return m

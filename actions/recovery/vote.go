@@ -7,9 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/verify"
 )
 
@@ -83,9 +83,9 @@ func comparedFirst(w *world) *steps.Move {
 	}
 	return &steps.Move{
 		Kind: steps.Watch, Code: "comparing-rows", Name: "A node was voted out", Found: rowsOf(w.members),
-		Title: "Comparing " + phrase.Some(w.vote.Tables) + " on " + names(nodes),
+		Title: "Comparing " + humanize.Some(w.vote.Tables) + " on " + names(nodes),
 		Means: "A vote shows only who met the same error. The rows of the nodes that stayed may differ too.",
-		Will:  []string{"galeratop only reads, for at most " + phrase.Span(comparisonLimit) + "."},
+		Will:  []string{"galeratop only reads, for at most " + humanize.Span(comparisonLimit) + "."},
 	}
 }
 
@@ -96,7 +96,7 @@ func (w *world) survivorsEqual() (words string, equal bool) {
 	if nodes == nil {
 		return "", true
 	}
-	tables, where := phrase.Some(w.vote.Tables), " on "+names(nodes)
+	tables, where := humanize.Some(w.vote.Tables), " on "+names(nodes)
 	const unknown = "; run galeratop verify"
 	switch {
 	case w.vote.Tables == nil:
@@ -170,7 +170,7 @@ func verdictOf(r *verify.Result, err error, tables int) (verdict verify.Verdict,
 	case r.Differs():
 		return verify.Different, ""
 	case r.Interrupted:
-		why = "it takes longer than " + phrase.Span(comparisonLimit)
+		why = "it takes longer than " + humanize.Span(comparisonLimit)
 	case leftOut >= 0:
 		why = r.Servers[leftOut].Excluded
 	case err != nil:

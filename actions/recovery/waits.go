@@ -11,9 +11,9 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const stallLimit = clue.StallLimit
@@ -119,8 +119,8 @@ func whyNoReunion(waiting members) string {
 	case slices.ContainsFunc(saved, differs):
 		return "The servers wait for each other in vain: they failed at different times (gvwstate.dat differs)."
 	case len(saved) < len(view.Members):
-		return "The cluster re-forms by itself only with all " + phrase.Count(len(view.Members), "member") +
-			" in gvwstate.dat, and only " + names(saved) + phrase.Agree(len(saved), " is", " are") + " waiting."
+		return "The cluster re-forms by itself only with all " + humanize.Count(len(view.Members), "member") +
+			" in gvwstate.dat, and only " + names(saved) + humanize.Agree(len(saved), " is", " are") + " waiting."
 	}
 	return ""
 }
@@ -162,7 +162,7 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 			return m
 		}
 	}
-	m.Instead.Means = n.Name + " has made no progress for over " + phrase.Span(stallLimit) + ". " + m.Instead.Means
+	m.Instead.Means = n.Name + " has made no progress for over " + humanize.Span(stallLimit) + ". " + m.Instead.Means
 	return m.Instead
 }
 

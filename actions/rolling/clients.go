@@ -10,10 +10,9 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const drain = traffic.Drain
@@ -44,7 +43,7 @@ func (t *progress) takeOut() *Move {
 	}
 	if rest := t.order.Drain - t.Now.Sub(drained.Last); rest > 0 {
 		const why = "%s is drained, and its clients have %s left to disconnect"
-		return new(t.wait("draining", fmt.Sprintf(why, t.member.Name, phrase.Span(rest))))
+		return new(t.wait("draining", fmt.Sprintf(why, t.member.Name, humanize.Span(rest))))
 	}
 	return nil
 }
@@ -174,7 +173,7 @@ func (a *Assistant) StillOut() []string {
 
 // describeDrain adds to the first question how the clients of each node are moved, and what they lose.
 func describeDrain(out *steps.Move, s *model.Snapshot, o *Order) {
-	wait := phrase.Span(o.Drain)
+	wait := humanize.Span(o.Drain)
 	switch {
 	case o.Drain <= 0 && o.Index != nil:
 		out.Lost = append(out.Lost,
@@ -195,11 +194,11 @@ func describeDrain(out *steps.Move, s *model.Snapshot, o *Order) {
 	}
 	out.Lost = append(out.Lost, "Clients get "+wait+" to leave a drained node, and as long to return to it. "+
 		"Then their connections are closed.")
-	out.Will = append(out.Will, "Each node is taken out at "+phrase.And(names)+" until it has caught up. "+
+	out.Will = append(out.Will, "Each node is taken out at "+humanize.And(names)+" until it has caught up. "+
 		"A node that was out before stays out.")
 	for _, n := range s.Members().Nodes {
 		for _, text := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID}).Caveats() {
-			out.Lost = lists.AppendNew(out.Lost, prose.Sentence(text))
+			out.Lost = lists.AppendNew(out.Lost, humanize.Sentence(text))
 		}
 	}
 }
@@ -216,7 +215,7 @@ func (a *Assistant) BalancerCommands(turns []steps.Turn) (out []string) {
 		}
 		var back []string
 		for _, st := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID, Wait: o.Drain}).Steps {
-			out = append(out, prose.Sentence(st.About)+" At "+st.Balancer+": "+st.Text)
+			out = append(out, humanize.Sentence(st.About)+" At "+st.Balancer+": "+st.Text)
 			if st.Undo != "" {
 				back = append(back, "At "+st.Balancer+", once "+n.Name+" has caught up: "+st.Undo)
 			}

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
 	work "github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // The words with which a person goes on in spite of the gate.
@@ -36,7 +36,7 @@ func (t *progress) gate() *Move {
 	if closes := f.Rate.Known && !f.Endless && f.Full; !closes || f.Span >= away {
 		return nil
 	}
-	why := t.member.Name + " might not rejoin by IST in time, after about " + phrase.Roughly(away) + ": " + words
+	why := t.member.Name + " might not rejoin by IST in time, after about " + humanize.Roughly(away) + ": " + words
 	harm := t.member.Name + " may need a full copy of the data to return."
 	return t.waitUnless(codeSSTRisk, why, actions.Waiver{Words: acceptSST, Risk: harm})
 }

@@ -9,11 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // resumable returns the procedure in the journal that the request continues as it is, or nil.
@@ -144,7 +143,7 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	out.Title = title + ", node by node"
 	if writers != nil { // no refusal: they can be moved to a node that is done, or by a balancer that is not configured
 		out.Code = alter.CodeStillWrites
-		out.Title += ". It CANNOT FINISH by itself: clients write directly on " + phrase.And(writers)
+		out.Title += ". It CANNOT FINISH by itself: clients write directly on " + humanize.And(writers)
 		out.Means = "Add your load balancer to config.toml, and let it drain. Or start now. When the change waits for " +
 			"the writers, move them to a node that is done, or choose the override (i) that " +
 			"lets them wait for the index."
@@ -156,7 +155,7 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 		} else if f.Called {
 			out.Lost = append(out.Lost, alter.AbortsCalls)
 		}
-		out.Means = prose.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
+		out.Means = humanize.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
 		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordAtOnce)
 	}
 	describeIndex(out, s, o)
@@ -201,7 +200,7 @@ func priceByNode(writers []string, f *alter.AtOnce) string {
 	if writers == nil {
 		return "no write waits, and each node in turn is out of service for " + f.Stall.String() + "."
 	}
-	return "the writers on " + phrase.And(writers) + " wait for " + f.Stall.String() +
+	return "the writers on " + humanize.And(writers) + " wait for " + f.Stall.String() +
 		" unless you move them, and can make the change fail."
 }
 
@@ -213,7 +212,7 @@ func addCaveats(out *steps.Move, o *alter.Order, hint string, all alter.Copies) 
 		return
 	}
 	if hint != "" {
-		out.Will = append(out.Will, prose.Sentence(hint))
+		out.Will = append(out.Will, humanize.Sentence(hint))
 	}
 	serves := func(k ddl.ForeignKey) bool { return o.Index.StartsWith(k.Columns) }
 	if all.Known().Verdict == actions.Met && slices.ContainsFunc(all[0].Table.Foreign, serves) {

@@ -6,9 +6,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // managed returns the members, with their managers as of the latest readings.
@@ -37,7 +37,7 @@ func (t *progress) besideManager() (m Move, refused bool) {
 			managed, manager = append(managed, n.Name), n.Manager.Kind.Name()
 		}
 	}
-	why := manager + " manages " + phrase.And(managed) + ": restart the servers through it"
+	why := manager + " manages " + humanize.And(managed) + ": restart the servers through it"
 	return Move{Kind: Refused, Code: actions.CodeManaged, Why: why}, len(managed) > 0
 }
 

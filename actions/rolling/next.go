@@ -13,11 +13,10 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Kind is the kind of a move.
@@ -110,7 +109,7 @@ func Next(v *View, p *actions.Procedure) Move {
 	}
 	m.standing, m.undo = t.standing()
 	if ends := m.Kind == Finished || m.Kind == Stopped || m.Kind == Refused; ends && len(m.standing) > 0 {
-		m.Why = prose.Join(append([]string{m.Why}, m.standing...)...)
+		m.Why = humanize.Join(append([]string{m.Why}, m.standing...)...)
 	}
 	m.Done, m.Left = t.done, t.left
 	return m
@@ -249,7 +248,7 @@ func (t *progress) remaining() string {
 	if len(t.left) == 0 {
 		return "all nodes have been " + done
 	}
-	return "still to " + do + ": " + phrase.And(t.left)
+	return "still to " + do + ": " + humanize.And(t.left)
 }
 
 // hasFailed reports whether a step failed since the operator last resumed.
@@ -258,7 +257,7 @@ func (t *progress) hasFailed(r *actions.PastRun) bool {
 }
 
 func failureText(r *actions.PastRun) string {
-	return prose.Join(fmt.Sprintf("%q did not succeed.", r.Title), r.Text, "Check it, then continue.")
+	return humanize.Join(fmt.Sprintf("%q did not succeed.", r.Title), r.Text, "Check it, then continue.")
 }
 
 func (t *progress) wait(code, why string) Move {
@@ -381,7 +380,7 @@ func (t *progress) whenQuiet(m Move) Move {
 		}
 		if rest := t.order.Settle - t.Now.Sub(r.Last); rest > 0 && m.Kind != Finished {
 			const why = "%s has just joined and may become the next donor, so the next step waits for %s"
-			return t.wait(codeSettling, fmt.Sprintf(why, r.Steps[0].Node, phrase.Span(rest)))
+			return t.wait(codeSettling, fmt.Sprintf(why, r.Steps[0].Node, humanize.Span(rest)))
 		}
 		break
 	}
@@ -419,7 +418,7 @@ func (t *progress) act(p *actions.Plan) Move {
 		if t.Session.ReadOnly || (!t.Hosts.Known() && t.order.Index == nil) {
 			return Move{Kind: Refused, Code: "plan-refused", Node: t.member.Name, Why: why}
 		}
-		return t.wait("plan-refused", p.Title+" must wait. "+prose.Sentence(why))
+		return t.wait("plan-refused", p.Title+" must wait. "+humanize.Sentence(why))
 	}
 	return Move{Kind: Act, Node: t.member.Name, Plan: p, Why: p.Title}
 }

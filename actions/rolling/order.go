@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Name is the kind of the procedure in the journal.
@@ -116,7 +116,7 @@ func RestartOrder(s *model.Snapshot) []Member {
 			cmp.Compare(primary(a), primary(b)),
 			cmp.Compare(load(a), load(b)),
 			cmp.Compare(magnitude(float64(a.Status().ThreadsConnected.Or(0))), magnitude(float64(b.Status().ThreadsConnected.Or(0)))),
-			phrase.CompareNatural(a.Name, b.Name),
+			humanize.CompareNatural(a.Name, b.Name),
 		)
 	})
 	out := make([]Member, len(nodes))

@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // obstacle is a precondition that keeps some nodes from being restarted.
@@ -123,7 +123,7 @@ func (t *progress) blockedBy(all []obstacle) Move {
 	_, done := t.order.verb()
 	reasons := make([]string, 0, len(all))
 	for _, o := range all {
-		reasons = append(reasons, phrase.And(o.nodes)+" cannot be "+done+": "+remedy.After(o.Evidence, o.Code))
+		reasons = append(reasons, humanize.And(o.nodes)+" cannot be "+done+": "+remedy.After(o.Evidence, o.Code))
 	}
 	m.Why = strings.Join(reasons, ". ")
 	if len(t.runs) > 0 && !slices.ContainsFunc(all, func(o obstacle) bool { return o.Verdict == actions.Failed }) {

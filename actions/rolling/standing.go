@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -124,7 +124,7 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	v := a.currentView()
 	t, err := a.progressNow(v)
 	if err != nil {
-		text := prose.Join("It is not known what is left.", model.Printable(err.Error(), 300))
+		text := humanize.Join("It is not known what is left.", model.Printable(err.Error(), 300))
 		return &steps.Move{Kind: steps.Done, Left: []string{text}}
 	}
 	// The snapshot may be older than the last command.
@@ -192,5 +192,5 @@ func (a *Assistant) Close(ctx context.Context) error {
 	if len(left) == 0 {
 		return nil
 	}
-	return errors.New(prose.Join(left...))
+	return errors.New(humanize.Join(left...))
 }

@@ -8,11 +8,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // UpgradeName is the situation of a rolling upgrade.
@@ -112,7 +111,7 @@ func (a *Assistant) showRefusal(out *steps.Move, m Move) {
 	case !a.begun:
 		out.Means = cmp.Or(out.Means, "Nothing was changed.")
 	default:
-		out.Means = prose.Join(out.Means, "The procedure cannot continue. After abort, what is left can be undone.")
+		out.Means = humanize.Join(out.Means, "The procedure cannot continue. After abort, what is left can be undone.")
 		out.Question = a.question("abort at this point", Abort)
 	}
 }
@@ -123,7 +122,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 	if o.Index != nil {
 		a.askForIndex(out, s, o)
 	} else {
-		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
+		out.Title = "Restart " + humanize.And(m.Left) + ", one after the other"
 		describeDrain(out, s, o)
 		out.Will = slices.Concat(linkEffects(s), out.Will, describeOrder(o))
 		if a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
@@ -131,7 +130,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		}
 	}
 	if m.Kind != Act {
-		out.Will = append(out.Will, prose.Join("The first step has to wait.", m.Why))
+		out.Will = append(out.Will, humanize.Join("The first step has to wait.", m.Why))
 	}
 }
 
@@ -215,7 +214,7 @@ func describeOrder(o *Order) []string {
 	}
 	return []string{
 		does,
-		"The next node follows " + phrase.Span(o.Settle) + " later, once the others are Synced and warm, " +
+		"The next node follows " + humanize.Span(o.Settle) + " later, once the others are Synced and warm, " +
 			"keep the quorum, and can give it an IST.",
 		"If a step fails or clients stall, the restart pauses.",
 	}

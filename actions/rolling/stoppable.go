@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // StopRefusal returns why somebody else may not stop a node now, by the checks of a turn in the requested order; nil if
@@ -103,7 +103,7 @@ func (t *progress) nodeRefusal(members []*model.Node) *actions.Refusal {
 	}
 	for _, n := range members { // no journal has the starts that others make
 		if n != t.node && t.startedAfter(n, t.Now.Add(-t.order.Settle)) {
-			return actions.NewRefusal(codeSettling, n.Name+" has been up for less than "+phrase.Span(t.order.Settle))
+			return actions.NewRefusal(codeSettling, n.Name+" has been up for less than "+humanize.Span(t.order.Settle))
 		}
 	}
 	return nil

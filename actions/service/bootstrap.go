@@ -11,11 +11,11 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/hostport"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var bootstrapTask = task{
@@ -59,7 +59,7 @@ func describeBootstrap(c *hostCase, p *actions.Plan) {
 	}
 	dead := c.dead()
 	if len(dead) > 0 {
-		risk.AddLoss(p, "Writes that only "+phrase.Or(lookup.Names(dead))+" has are lost.")
+		risk.AddLoss(p, "Writes that only "+humanize.Or(lookup.Names(dead))+" has are lost.")
 	}
 	for _, n := range dead {
 		risk.Add(p, c.afterReturn(n.Name))
@@ -186,13 +186,13 @@ func allMembersKnown(c *hostCase) actions.Check {
 			continue
 		}
 		if v := r.State.Gvwstate.Value; v != nil && len(v.Members) > len(c.Nodes) {
-			return missing(fmt.Sprintf("gvwstate.dat of %s lists %d members, but only %s here", n.Name, len(v.Members), phrase.Number(len(c.Nodes), "node is", "nodes are")))
+			return missing(fmt.Sprintf("gvwstate.dat of %s lists %d members, but only %s here", n.Name, len(v.Members), humanize.Number(len(c.Nodes), "node is", "nodes are")))
 		}
 		listed := hostport.ParseGroup(r.State.Options.Value.Values["wsrep_cluster_address"]).Entries
 		all := slices.DeleteFunc(listed, func(entry string) bool { return entry == "" })
 		if list := strings.Join(all, ","); len(all) > len(c.Nodes) {
 			return missing(fmt.Sprintf("wsrep_cluster_address in the option files of %s names %s, but only %s here: %s", n.Name,
-				phrase.Number(len(all), "address", "addresses"), phrase.Number(len(c.Nodes), "node is", "nodes are"), model.Printable(list, 200)))
+				humanize.Number(len(all), "address", "addresses"), humanize.Number(len(c.Nodes), "node is", "nodes are"), model.Printable(list, 200)))
 		}
 		if n.Sample == nil || n.Sample.Slow.Members == nil {
 			continue

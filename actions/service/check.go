@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // serverStopped requires proof that no server runs on the node's data.
@@ -49,7 +49,7 @@ func noTransferRuns(c *hostCase) actions.Check {
 	case !server.Known():
 		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case len(server.Value.Scripts) > 0:
-		return actions.Unproven(text, phrase.Number(len(server.Value.Scripts), "wsrep_sst_* process", "wsrep_sst_* processes")+", perhaps for another server: "+
+		return actions.Unproven(text, humanize.Number(len(server.Value.Scripts), "wsrep_sst_* process", "wsrep_sst_* processes")+", perhaps for another server: "+
 			strings.Join(server.Value.Scripts, ", ")).RefusedAs("transfer-script")
 	}
 	return actions.Require(true, text, "none is in its process table")
@@ -92,7 +92,7 @@ func donorFree(c *hostCase) actions.Check {
 	case len(free) == 0:
 		return actions.Require(false, text, "no other node is Synced with the data that is kept").RefusedAs("no-donor")
 	}
-	return actions.Require(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
+	return actions.Require(true, text, actions.Names(free)+" "+humanize.Agree(len(free), "is", "are")+" Synced")
 }
 
 // mostAdvanced returns the other Primary node with the highest seqno, or nil.

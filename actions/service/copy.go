@@ -8,8 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/internal/prose"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 var copyTask = func() task {
@@ -34,7 +33,7 @@ var copyTask = func() task {
 			own = []string{"rename the databases into " + c.copyPath() + ", and copy the other files there"}
 		}
 		if len(data.Elsewhere) > 0 {
-			own = append(own, "copy "+phrase.Some(data.Elsewhere)+" too")
+			own = append(own, "copy "+humanize.Some(data.Elsewhere)+" too")
 		}
 		return own, err
 	}
@@ -44,7 +43,7 @@ var copyTask = func() task {
 				return err
 			}
 		}
-		text := prose.Join(w.copyText(), w.ownTables())
+		text := humanize.Join(w.copyText(), w.ownTables())
 		w.leave(left.Item{Parts: []string{w.node.ID + w.copyPath()}, Text: text})
 		return nil
 	}
@@ -64,14 +63,14 @@ func nothingOutside(c *hostCase) actions.Check {
 	data := &c.state().Data.Value
 	switch {
 	case len(data.Missed) > 0:
-		missed := phrase.Some(data.Missed)
+		missed := humanize.Some(data.Missed)
 		found := actions.Unproven(text, "galeratop cannot copy "+missed+": copy that by hand")
 		found.Waivers = []actions.Waiver{{
 			Words: "the rest of " + c.node.Name + " is copied", Risk: "An SST deletes or replaces " + missed + ".",
 		}}
 		return found.RefusedAs("data-outside")
 	case len(data.Elsewhere) > 0:
-		return actions.Require(true, text, "it includes "+phrase.Some(data.Elsewhere))
+		return actions.Require(true, text, "it includes "+humanize.Some(data.Elsewhere))
 	}
 	return actions.Require(true, text, "no option or link puts any outside the data directory")
 }
@@ -113,10 +112,10 @@ func isCopied(c *hostCase) (actions.Stage, string) {
 	to := c.copyPath()
 	switch why := c.unfinished(); {
 	case why != "" && c.subject.moves:
-		return actions.Wrong, prose.Join(why, "Do not remove "+to+": a part of the data may be only there. "+
+		return actions.Wrong, humanize.Join(why, "Do not remove "+to+": a part of the data may be only there. "+
 			"Run this step again to move the rest.")
 	case why != "":
-		return actions.Wrong, prose.Join(why, "A partial copy may be in "+to+", so remove that by hand.")
+		return actions.Wrong, humanize.Join(why, "A partial copy may be in "+to+", so remove that by hand.")
 	}
 	return actions.Done, "The data of " + c.node.Name + " is copied to " + to + "."
 }

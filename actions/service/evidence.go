@@ -12,11 +12,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/evidence"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/process/statefile"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -69,7 +69,7 @@ func (w *hostWork) saveEvidence(ctx context.Context) (note string) {
 	case !writing.Do(time.Second, func() { path, err = evidence.Save(evidence.Dir(w.run.Runner.Options.Audit.Path), record) }):
 		return "The evidence was not saved in time."
 	case err != nil:
-		return prose.Join("The evidence was not saved.", err.Error())
+		return humanize.Join("The evidence was not saved.", err.Error())
 	}
 	return "The evidence is in " + path + "."
 }

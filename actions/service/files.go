@@ -12,10 +12,9 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -164,7 +163,7 @@ var removeEngineTask = func() task {
 
 func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); why != "" {
-		return actions.Wrong, prose.Sentence(why)
+		return actions.Wrong, humanize.Sentence(why)
 	}
 	return actions.Done, "The files that the server could not read are gone."
 }
@@ -175,7 +174,7 @@ func cacheRemoval(c *hostCase) host.Change {
 
 func cacheRemoved(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); why != "" {
-		return actions.Wrong, prose.Sentence(why)
+		return actions.Wrong, humanize.Sentence(why)
 	}
 	return actions.Done, "The saved view and the cached write-sets are gone."
 }
@@ -236,11 +235,11 @@ var recoverTask = task{
 	},
 	verify: func(c *hostCase) (actions.Stage, string) {
 		if why := c.unfinished(); why != "" {
-			return actions.Wrong, prose.Join("The position of "+c.node.Name+" is unknown.", why)
+			return actions.Wrong, humanize.Join("The position of "+c.node.Name+" is unknown.", why)
 		}
 		r := c.reading()
 		if r.Recovered == nil {
-			return actions.Wrong, prose.Join("The position is outdated.", cmp.Or(r.Outdated, "It was not recovered."))
+			return actions.Wrong, humanize.Join("The position is outdated.", cmp.Or(r.Outdated, "It was not recovered."))
 		}
 		return actions.Done, c.node.Name + " is at " + r.Recovered.String() + "."
 	},
@@ -287,9 +286,9 @@ func stateAbsent(c *hostCase) actions.Check {
 func stateMoved(c *hostCase) (actions.Stage, string) {
 	switch state := &c.state().Grastate; {
 	case !state.Known():
-		return actions.Verifying, prose.Join("grastate.dat cannot be checked.", state.Unknown)
+		return actions.Verifying, humanize.Join("grastate.dat cannot be checked.", state.Unknown)
 	case state.Value != nil:
-		return actions.Wrong, prose.Join("grastate.dat is still there.", c.unfinished())
+		return actions.Wrong, humanize.Join("grastate.dat is still there.", c.unfinished())
 	}
 	return actions.Done, "grastate.dat was moved aside."
 }
@@ -301,7 +300,7 @@ func describeSST(c *hostCase, p *actions.Plan) {
 		risk.Add(p, "What is left of the old data becomes unreadable for good.")
 	}
 	c.describeLoss(p)
-	if last := prose.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == loss.Empty {
+	if last := humanize.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == loss.Empty {
 		say(p, last)
 	} else {
 		risk.Add(p, last)
@@ -317,7 +316,7 @@ func hasLeftovers(c *hostCase) actions.Check {
 		return actions.Unproven(text, left.Unknown).RefusedAs("leftovers-unknown")
 	}
 	names := c.state().Clearable()
-	found := cmp.Or(phrase.And(names), "no state transfer has left anything behind")
+	found := cmp.Or(humanize.And(names), "no state transfer has left anything behind")
 	return actions.Require(len(names) > 0, text, found).RefusedAs("no-leftovers")
 }
 
@@ -336,10 +335,10 @@ func isClear(c *hostCase) (actions.Stage, string) {
 	left := &c.state().Leftovers
 	switch names := c.state().Clearable(); {
 	case !left.Known():
-		return actions.Verifying, prose.Join("The data directory cannot be listed.", left.Unknown)
+		return actions.Verifying, humanize.Join("The data directory cannot be listed.", left.Unknown)
 	case len(names) > 0:
-		text := "The data directory still has " + phrase.And(names) + "."
-		return actions.Wrong, prose.Join(text, cmp.Or(c.unfinished(), noOutput))
+		text := "The data directory still has " + humanize.And(names) + "."
+		return actions.Wrong, humanize.Join(text, cmp.Or(c.unfinished(), noOutput))
 	}
 	return actions.Done, "All leftovers are gone."
 }
@@ -355,11 +354,11 @@ func isMarked(c *hostCase) (actions.Stage, string) {
 	was, now := c.subject.initial.State.Grastate.Value, &c.state().Grastate
 	switch {
 	case !now.Known():
-		return actions.Verifying, prose.Join("grastate.dat cannot be read.", now.Unknown)
+		return actions.Verifying, humanize.Join("grastate.dat cannot be read.", now.Unknown)
 	case now.Value == nil || was == nil || now.Value.Position != was.Position:
 		return actions.Wrong, "grastate.dat has changed to " + orNone(describeGrastate(c.state())) + "."
 	case !now.Value.SafeToBootstrap:
-		return actions.Wrong, prose.Join("safe_to_bootstrap is still 0.", cmp.Or(c.unfinished(), noOutput))
+		return actions.Wrong, humanize.Join("safe_to_bootstrap is still 0.", cmp.Or(c.unfinished(), noOutput))
 	}
 	return actions.Done, "safe_to_bootstrap is 1."
 }

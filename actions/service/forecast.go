@@ -6,10 +6,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Forecast predicts how a node would join: from the reading of its host if it is stopped, or else from its live position.
@@ -110,7 +110,7 @@ func (c *hostCase) lostEvents() []string {
 		return nil
 	}
 	slices.Sort(own)
-	return []string{"Afterwards no node runs the scheduled events " + phrase.Some(own) + ". " +
+	return []string{"Afterwards no node runs the scheduled events " + humanize.Some(own) + ". " +
 		"Run ALTER EVENT name ENABLE on one node."}
 }
 

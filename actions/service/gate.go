@@ -9,11 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Every start that may become an SST passes this gate. Nothing can prove that a node has no rows of its own, so it
@@ -153,7 +152,7 @@ func dataKept(c *hostCase) actions.Check {
 	if obstacle := c.subject.noCopy; obstacle != nil {
 		found = *obstacle
 	}
-	harm := prose.Join("All that only "+c.node.Name+" has is lost, except the writes that are saved from its "+
+	harm := humanize.Join("All that only "+c.node.Name+" has is lost, except the writes that are saved from its "+
 		"gcache.", c.ownTables())
 	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: harm, Deliberate: true}}
 	return found
@@ -166,7 +165,7 @@ func writesSaved(c *hostCase) actions.Check {
 	if missed == "" || !c.mayUndoData() {
 		return actions.Require(true, text, "none that is known")
 	}
-	found := actions.Require(false, text, "not all writes of "+c.node.Name+" were saved. "+prose.Sentence(missed))
+	found := actions.Require(false, text, "not all writes of "+c.node.Name+" were saved. "+humanize.Sentence(missed))
 	lacks := "Some writes of " + c.node.Name + " are not saved for galeratop salvage"
 	harm := lacks + ", and no copy is kept."
 	if c.subject.row.copies || c.subject.order.Copied {
@@ -203,5 +202,5 @@ func (c *hostCase) ownTables() string {
 	if len(tables) == 0 {
 		return ""
 	}
-	return c.node.Name + " may be the only node with the rows of " + phrase.Some(tables) + "."
+	return c.node.Name + " may be the only node with the rows of " + humanize.Some(tables) + "."
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 )
 
@@ -71,7 +71,7 @@ func describeHold(c *hostCase, p *actions.Plan) {
 	default:
 		text := "Nothing keeps Puppet or a reboot from starting " + c.node.Name + "."
 		if why := c.reading().NoHold; why != nil {
-			text = prose.Join(text, why.Error())
+			text = humanize.Join(text, why.Error())
 		}
 		risk.Add(p, text)
 	}
@@ -84,14 +84,14 @@ func (w *hostWork) hold(ctx context.Context) {
 	}
 	if err := runOperation(host.Hold)(ctx, w); err != nil {
 		text := w.node.Name + " is not held, so keep Puppet and reboots from starting it yourself."
-		w.note(prose.Join(text, err.Error()))
+		w.note(humanize.Join(text, err.Error()))
 	}
 }
 
 func isHeld(c *hostCase) (actions.Stage, string) {
 	switch why := c.unfinished(); {
 	case why != "":
-		return actions.Wrong, prose.Sentence(why)
+		return actions.Wrong, humanize.Sentence(why)
 	case c.state().Held():
 		return actions.Done, c.node.Name + " is held."
 	case c.holdFile() == "":
@@ -137,7 +137,7 @@ func securing(t task) task {
 		w.hold(ctx)
 		w.ran = nil // an error here is not that of the task's own command, which may have taken effect
 		if err := w.saveWrites(ctx); err != nil {
-			return errors.New(prose.Join(err.Error(), "The data was not touched."))
+			return errors.New(humanize.Join(err.Error(), "The data was not touched."))
 		}
 		accepted := slices.Contains(w.declared, loss.UnsavedWords(w.node.Name))
 		if writesSaved(w.hostCase).Verdict != actions.Met && !accepted {

@@ -8,12 +8,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // killRow ends a server that ignores a normal stop. The service manager allows a shutdown up
@@ -76,7 +75,7 @@ func hangs(c *hostCase) actions.Check {
 	if judge.Of(c.Snapshot).StillCommits(c.node.ID) {
 		return actions.Require(false, text, "its clients still commit: only new logins fail").RefusedAs("not-hung")
 	}
-	return actions.Require(silent >= longSilence, text, c.node.Name+" has not answered for "+phrase.Span(silent)).RefusedAs("not-hung")
+	return actions.Require(silent >= longSilence, text, c.node.Name+" has not answered for "+humanize.Span(silent)).RefusedAs("not-hung")
 }
 
 // silence returns how long a node has been unresponsive.
@@ -94,7 +93,7 @@ func wasKilled(c *hostCase) (actions.Stage, string) {
 		return actions.Verifying, processUnseen
 	case now.Value.Running && now.Value.SameRun(&c.subject.initial.State.Server.Value):
 		if why := c.failed(); why != "" {
-			return actions.Wrong, prose.Join("The server is still running, as process "+was+".", why)
+			return actions.Wrong, humanize.Join("The server is still running, as process "+was+".", why)
 		}
 		return actions.Verifying, "Process " + was + " is still there."
 	case now.Value.Running:

@@ -11,12 +11,11 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // onLosingSide reports whether the node's side of a split brain was given up, so that it is meant to leave. Once it has
@@ -118,7 +117,7 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 		return actions.Verifying, processUnseen
 	case server.Value.Running:
 		if why := c.failed(); why != "" {
-			return actions.Wrong, prose.Join("The server is still running, as process "+server.Value.PID+".", why)
+			return actions.Wrong, humanize.Join("The server is still running, as process "+server.Value.PID+".", why)
 		}
 		return actions.Verifying, c.node.Name + " is still shutting down."
 	}
@@ -164,7 +163,7 @@ func rejoined(c *hostCase) (actions.Stage, string) {
 	same := now.Value.SameRun(&c.subject.initial.State.Server.Value)
 	if c.reading().At.After(c.startedAt) && now.Known() && now.Value.Running && same {
 		if why := c.failed(); why != "" {
-			return actions.Wrong, prose.Join("The server was not restarted, and is still process "+was+".", why)
+			return actions.Wrong, humanize.Join("The server was not restarted, and is still process "+was+".", why)
 		}
 		return actions.Verifying, "The server is still process " + was + "."
 	}
@@ -222,12 +221,12 @@ func describeLeave(c *hostCase, p *actions.Plan) {
 		return
 	}
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
-		risk.Add(p, prose.Sentence(lost))
+		risk.Add(p, humanize.Sentence(lost))
 	}
 	risk.Add(p, leaving.Clients(c.node.Name, nodes.Connections(c.node)))
 	risk.Add(p, slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
 	if dirty := progress.Dirty(c.node); dirty > 0 {
-		say(p, "Before it exits, the server writes about "+phrase.Bytes(dirty)+" of dirty pages.")
+		say(p, "Before it exits, the server writes about "+humanize.Bytes(dirty)+" of dirty pages.")
 	}
 	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
 		say(p, leaving.Quorum(q.Without(c.node.ID)), c.joinText(c.forecast(), "rejoins"))

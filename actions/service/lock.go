@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/startup"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -67,7 +67,7 @@ func (c *hostCase) lockUnknowns() []string {
 	}
 	why := whyNoLock(c.subject.Reading(open[0].ID))
 	text := "Somebody else may be working on " + actions.Names(open) + ", since no lock can be taken."
-	return []string{prose.Join(text, why.Error())}
+	return []string{humanize.Join(text, why.Error())}
 }
 
 // lock takes the locks that the run does not hold yet, or has lost. It fails only if somebody else has one.
@@ -91,7 +91,7 @@ func lock(ctx context.Context, r *actions.Run, subject *hostSubject) error {
 		case errors.Is(err, host.ErrLocked):
 			return fmt.Errorf("%s: %w", n.Name, err)
 		case err != nil:
-			r.Note = prose.Join("No lock could be taken on "+n.Name, err.Error())
+			r.Note = humanize.Join("No lock could be taken on "+n.Name, err.Error())
 		default:
 			subject.keep(n.ID, taken)
 		}

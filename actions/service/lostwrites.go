@@ -13,16 +13,14 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/owned"
-	"github.com/galeratop/galeratop/internal/process/statefile"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // lostWritesTime bounds the reading of both gcaches.
@@ -57,7 +55,7 @@ func keepingPages(stop func(context.Context, *hostWork) error) func(context.Cont
 			unsaved = cmp.Or(w.savePages(context.WithoutCancel(ctx), paged), unsaved)
 		}
 		if unsaved != nil {
-			w.note(prose.Join("The page files of the gcache, if there were any, were not all saved.", unsaved.Error()))
+			w.note(humanize.Join("The page files of the gcache, if there were any, were not all saved.", unsaved.Error()))
 		}
 		return err
 	}
@@ -134,7 +132,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 		}
 	}
 	if err := w.recordLoss(ctx, saved, lost, kind); err != nil {
-		w.note(prose.Sentence(err.Error()))
+		w.note(humanize.Sentence(err.Error()))
 	}
 	w.subject.addReadings(&after)
 	return nil
@@ -149,7 +147,7 @@ func (w *hostWork) describeLost(saved *salvage.Saved) model.LostWrites {
 	return model.LostWrites{
 		ID:   fmt.Sprintf("%.8x", writeset.Checksum(fmt.Appendln(nil, w.node.Name, at.UUID, at.Seqno))),
 		Node: w.node.Name, First: firstWrite(saved.Lost), Transactions: len(saved.Lost.Transactions),
-		Incomplete: saved.Lost.Missing() != "", By: owned.Who(), At: now,
+		Incomplete: saved.Lost.Missing() != "", By: statefile.Who(), At: now,
 	}
 }
 
@@ -252,7 +250,7 @@ func toSalvage(saved *salvage.Saved, path string) left.Item {
 	for _, t := range all {
 		item.Parts = append(item.Parts, fmt.Sprint(saved.Lost.History, t.Seqno, t.ID))
 	}
-	item.Text = "galeratop has saved " + phrase.Count(len(all), "lost transaction") + " of " + saved.Lost.Node + ". " +
+	item.Text = "galeratop has saved " + humanize.Count(len(all), "lost transaction") + " of " + saved.Lost.Node + ". " +
 		"To get them back, run: galeratop salvage " + path
 	return item
 }

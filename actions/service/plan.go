@@ -11,12 +11,11 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Plan builds the plan for an operation on a node's host.
@@ -149,7 +148,7 @@ func (c *hostCase) route() string {
 	if name, _ := c.hosts.Of(c.node); way.PerHost() && name != where {
 		where += " (" + name + ")"
 	}
-	return "On " + where + ", over " + phrase.And(programs) + "."
+	return "On " + where + ", over " + humanize.And(programs) + "."
 }
 
 // checkAll adds a task's preconditions. It reports whether the host was read; if not, the other checks would prove
@@ -225,10 +224,10 @@ func hostRead(c *hostCase) actions.Check {
 	case r.Err != nil:
 		return actions.Unproven(text, r.Err.Error()).RefusedAs("host-unreachable")
 	case !c.subject.running() && c.At.Sub(r.At) > actions.MaxReadingAge:
-		return actions.Unproven(text, "the last reading is "+phrase.Span(c.At.Sub(r.At))+" old: read it again").RefusedAs("reading-stale")
+		return actions.Unproven(text, "the last reading is "+humanize.Span(c.At.Sub(r.At))+" old: read it again").RefusedAs("reading-stale")
 	}
 	name, _ := c.hosts.Of(c.node)
-	return actions.Require(true, text, name+" was read "+phrase.Span(max(c.At.Sub(r.At), 0))+" ago")
+	return actions.Require(true, text, name+" was read "+humanize.Span(max(c.At.Sub(r.At), 0))+" ago")
 }
 
 // commands returns the command lines of a service operation.
@@ -260,7 +259,7 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 func (c *hostCase) addUnknowns(p *actions.Plan, read bool) {
 	if o := c.subject.order.Others; o != nil {
 		for _, run := range o.Interrupted {
-			risk.AddUnknown(p, prose.Join("A run may have been left half done when its console died.", run))
+			risk.AddUnknown(p, humanize.Join("A run may have been left half done when its console died.", run))
 		}
 	}
 	if !read {
@@ -275,6 +274,6 @@ func (c *hostCase) addUnknowns(p *actions.Plan, read bool) {
 	p.Unknowns = append(p.Unknowns, c.lockUnknowns()...)
 	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {
 		const text = "The server may reject its options, since only its option files were read."
-		p.Unknowns = append(p.Unknowns, prose.Join(text, f.NotResolved))
+		p.Unknowns = append(p.Unknowns, humanize.Join(text, f.NotResolved))
 	}
 }

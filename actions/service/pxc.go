@@ -6,8 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // startDelay returns how long the plan's ordinary start has to wait for the unit.
@@ -24,7 +24,7 @@ func (c *hostCase) startDelay() time.Duration {
 
 func delayText(left time.Duration) string {
 	return "The host has just been booted, and the unit refuses a server without a seqno for another " +
-		phrase.Span(left) + "."
+		humanize.Span(left) + "."
 }
 
 func delayEffects(c *hostCase) []string {

@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -126,7 +126,7 @@ func (c *hostCase) addLastStart(p *actions.Plan) {
 	if !c.cures(a) {
 		check = actions.Unproven(text, a.String()).RefusedAs(CodeStartFailed)
 		if first := c.subject.initial; first != nil && first.State != nil && first.LogMark() == c.reading().LogMark() {
-			risk := prose.Join("If the cause is still there, "+RetryRisk, a.Cure())
+			risk := humanize.Join("If the cause is still there, "+RetryRisk, a.Cure())
 			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: risk}}
 		} else {
 			check.Verdict, check.Code, check.Evidence = actions.Failed, actions.CodeChangedByOther,
@@ -147,7 +147,7 @@ func (c *hostCase) recordFailure(ctx context.Context, r *actions.Run, step int, 
 	if !a.Why.Explained() {
 		return text
 	}
-	return prose.Join(c.notRunning(), a.String())
+	return humanize.Join(c.notRunning(), a.String())
 }
 
 // failedAnew reports whether the logs show a failed start that they did not show when the plan was made. A command that
@@ -163,7 +163,7 @@ func whyStuck(s *model.Snapshot, id string) string {
 	if n == nil || !o.Explained() || o.State != model.OutageStuck {
 		return ""
 	}
-	return prose.Join(n.Name+" cannot join.", actions.AttemptOf(n, o).String())
+	return humanize.Join(n.Name+" cannot join.", actions.AttemptOf(n, o).String())
 }
 
 // reportStuck says so when the server cannot join, until ctx ends. The command that starts it may wait for many minutes.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // dataSize returns the size of a node's data. If it was not measured, that is all of the disk that is not free: an upper
@@ -29,7 +29,7 @@ func FullDisk(r *actions.Reading) string {
 		return ""
 	}
 	if d := r.State.Disk.Value; d.Full() {
-		return fmt.Sprintf("%s has %s free of %s", r.State.DataDir.Value.Path, phrase.Bytes(d.Free), phrase.Bytes(d.Size))
+		return fmt.Sprintf("%s has %s free of %s", r.State.DataDir.Value.Path, humanize.Bytes(d.Free), humanize.Bytes(d.Size))
 	}
 	return ""
 }
@@ -49,11 +49,11 @@ func roomForCopy(c *hostCase) actions.Check {
 	}
 	bytes += data.Value.ElsewhereSize
 	free := data.Value.ParentDisk.Free
-	found := fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), sizeText(bytes, measured))
+	found := fmt.Sprintf("%s free in %s, the data takes %s", humanize.Bytes(free), data.Value.Parent(), sizeText(bytes, measured))
 	need := bytes
 	if growth := c.growthBySST(); growth > 0 {
 		need += growth
-		found += ", and the SST brings " + phrase.Bytes(growth) + " more than it replaces"
+		found += ", and the SST brings " + humanize.Bytes(growth) + " more than it replaces"
 	}
 	return actions.Require(free >= preflight.WithMargin(need), text, found).RefusedAs("no-room-for-copy")
 }
@@ -83,9 +83,9 @@ func (c *hostCase) growthBySST() (bytes int64) {
 
 func sizeText(bytes int64, measured bool) string {
 	if measured {
-		return phrase.Bytes(bytes)
+		return humanize.Bytes(bytes)
 	}
-	return "at most " + phrase.Bytes(bytes)
+	return "at most " + humanize.Bytes(bytes)
 }
 
 // FullDonor returns a member that may become the donor of an order's start although its disk is full, or nil.

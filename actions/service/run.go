@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -42,7 +42,7 @@ func (w *hostWork) report(line string) {
 // note reports something that has to be in the result too.
 func (w *hostWork) note(text string) {
 	w.report(text)
-	w.run.Note = strings.TrimSpace(prose.Sentence(w.run.Note) + " " + text)
+	w.run.Note = strings.TrimSpace(humanize.Sentence(w.run.Note) + " " + text)
 }
 
 // leave is note for something that still matters at the end of a recovery.
@@ -113,7 +113,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	row := subject.row
 	if err := lock(ctx, r, subject); err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: prose.Join(notRun, err.Error())}
+		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: humanize.Join(notRun, err.Error())}
 	}
 	c, err := awaitUnit(ctx, r, subject, step)
 	if errors.Is(err, context.Canceled) {
@@ -121,14 +121,14 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 			"waited."}
 	}
 	if err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: prose.Join(notRun,
+		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: humanize.Join(notRun,
 			err.Error())}
 	}
 	if p := c.plan(r.Runner.Options.Session, r.Plan, step); p.Refusal() != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: prose.Join(notRun, p.Refusal())}
+		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: humanize.Join(notRun, p.Refusal())}
 	}
 	if reason := c.changedOnHost(); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: prose.Join(notRun,
+		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: humanize.Join(notRun,
 			reason)}
 	}
 	name, _ := c.hosts.Of(c.node)
@@ -183,15 +183,15 @@ func (w *hostWork) outcome(err error) actions.Outcome {
 	case err == nil:
 	case errors.As(err, new(rejoinedError)):
 		out.Stage, out.Code = actions.Stopped, actions.CodeRejoined
-		out.Text = prose.Join(err.Error(), "The rest of the step was not run.")
+		out.Text = humanize.Join(err.Error(), "The rest of the step was not run.")
 	case errors.Is(err, context.Canceled):
 		out.Text = "The command was cancelled, but it may continue on the host."
 	case known && !e.Begun:
-		out.Stage, out.Text = actions.Wrong, prose.Join(notRun, err.Error())
+		out.Stage, out.Text = actions.Wrong, humanize.Join(notRun, err.Error())
 	case known || len(w.ran) > 0:
-		out.Text = prose.Join(err.Error(), "galeratop is checking whether the command took effect.")
+		out.Text = humanize.Join(err.Error(), "galeratop is checking whether the command took effect.")
 	default:
-		out.Stage, out.Text = actions.Wrong, prose.Join(notRun, err.Error())
+		out.Stage, out.Text = actions.Wrong, humanize.Join(notRun, err.Error())
 	}
 	out.Text = sqltext.HideSecrets(out.Text)
 	w.subject.mutex.Lock()
@@ -287,7 +287,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		}
 		c := newHostCase(r.Runner.Latest(), subject, r.Plan.Declared)
 		if c.node == nil {
-			r.Settle(step, actions.NotYet, prose.Sentence(actions.ErrNodeGone.Error()))
+			r.Settle(step, actions.NotYet, humanize.Sentence(actions.ErrNodeGone.Error()))
 			return
 		}
 		c.hosts, c.startedAt = &r.Runner.Options.Hosts, subject.startedAt
@@ -298,7 +298,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		if stage == actions.Wrong {
 			text = c.recordFailure(ctx, r, step, text)
 		}
-		text = prose.Join(text, subject.evidenceNote())
+		text = humanize.Join(text, subject.evidenceNote())
 		if stage != actions.Verifying {
 			r.Arrival = c.arrival
 			r.Settle(step, stage, text)
@@ -337,7 +337,7 @@ func (c *hostCase) failed() string {
 		return ""
 	}
 	if f := c.state().Failed.Value; f.Text != "" {
-		text = prose.Join(f.Text, text)
+		text = humanize.Join(f.Text, text)
 	}
 	return text
 }

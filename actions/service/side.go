@@ -6,10 +6,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -54,7 +54,7 @@ func (w *hostWork) closeSide(ctx context.Context) {
 	for i, err := range failures {
 		if err != nil { // PXC also ends the session that has sent the statement, so an error proves nothing.
 			text := open[i].Name + " may take writes until it is stopped."
-			w.note(prose.Join(text, model.Printable(err.Error(), 200)))
+			w.note(humanize.Join(text, model.Printable(err.Error(), 200)))
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
@@ -108,9 +108,9 @@ func isUpgraded(c *hostCase) (actions.Stage, string) {
 	r := c.reading()
 	switch why := c.unfinished(); {
 	case why != "":
-		return actions.Wrong, prose.Join(why, "Check the host before you do anything else.")
+		return actions.Wrong, humanize.Join(why, "Check the host before you do anything else.")
 	case r.InstalledErr != nil:
-		return actions.Wrong, prose.Join("The command has finished, but the installed version cannot be read.",
+		return actions.Wrong, humanize.Join("The command has finished, but the installed version cannot be read.",
 			r.InstalledErr.Error())
 	case r.Installed.MissingPackage != "":
 		return actions.Wrong, incomplete(&r.Installed) + "."
@@ -131,16 +131,16 @@ func joined(c *hostCase) (actions.Stage, string) {
 		return actions.Done, c.syncedText()
 	}
 	if f := c.node.Failure; f != nil && (f.Kind == model.FailAccess || f.Kind == model.FailTLS) {
-		return actions.NotYet, prose.Join("The server of "+c.node.Name+" runs, but refuses the login.", f.Reason)
+		return actions.NotYet, humanize.Join("The server of "+c.node.Name+" runs, but refuses the login.", f.Reason)
 	}
 	r := c.reading()
 	server := &r.State.Server
 	gone := server.Known() && !server.Value.Running && r.At.After(c.startedAt)
 	if why := c.failed(); gone && (why != "" || c.failedAnew()) {
-		return actions.Wrong, prose.Join(c.notRunning(), cmp.Or(why, r.State.Failed.Value.Text))
+		return actions.Wrong, humanize.Join(c.notRunning(), cmp.Or(why, r.State.Failed.Value.Text))
 	}
 	if why := c.unfinished(); gone && why != "" && r.At.Sub(c.startedAt) > startShows {
-		return actions.Wrong, prose.Join(c.notRunning(), "Its start was cut off.", why)
+		return actions.Wrong, humanize.Join(c.notRunning(), "Its start was cut off.", why)
 	}
 	return actions.Verifying, cmp.Or(whyStuck(c.Snapshot, c.node.ID), c.joinProgress())
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // startingGrace is how long a server that is not ready yet gets to react to a stop. While it looks for its group it ignores
@@ -26,7 +26,7 @@ func (c *hostCase) killIfDeaf() []string {
 func (c *hostCase) stopCommands() ([]string, error) {
 	lines, err := c.commands(host.Stop)
 	if kill := c.killIfDeaf(); kill != nil {
-		lines = append(lines, "if it is still starting after "+phrase.Span(startingGrace)+": "+strings.Join(kill, "; "))
+		lines = append(lines, "if it is still starting after "+humanize.Span(startingGrace)+": "+strings.Join(kill, "; "))
 	}
 	return lines, err
 }

@@ -16,10 +16,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/logs/evidence"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // withHosts returns a simulated cluster whose hosts run commands through what change makes of the usual way.
@@ -64,7 +64,7 @@ func TestAStartingServerThatIgnoresAStopIsStoppedAllTheSame(t *testing.T) {
 }
 
 func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	for _, writable := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {

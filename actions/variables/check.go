@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
 )
 
@@ -45,7 +45,7 @@ func (c *settingCase) every(text string, find func(*model.Node) actions.Check) a
 
 // answering requires a fresh sample of every node to change.
 func (c *settingCase) answering() actions.Check {
-	return c.every(phrase.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) actions.Check {
+	return c.every(humanize.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) actions.Check {
 		found := nodes.Answers(nodes.CaseOf(c.Snapshot, n, nil))
 		// A full node is sampled seldom, and a higher limit may be its cure. The run reads the value again.
 		if found.Verdict == actions.Met || (c.subject.name == "max_connections" && n.Up() && judge.IsFull(n)) {
@@ -67,7 +67,7 @@ func (c *settingCase) allReachable() actions.Check {
 	if silent := all[0].Silent; len(silent) > 0 {
 		return actions.Unproven(text, group.JoinNames(silent)+" may still be running, but cannot be read").RefusedAs("member-unreachable")
 	}
-	return actions.Require(true, text, actions.Names(c.nodes)+" "+phrase.Agree(len(c.nodes), "is", "are")+" in it")
+	return actions.Require(true, text, actions.Names(c.nodes)+" "+humanize.Agree(len(c.nodes), "is", "are")+" in it")
 }
 
 // known requires that the current value has been read.
@@ -178,7 +178,7 @@ func (c *settingCase) sameEverywhere(why string) actions.Check {
 	case len(apart) == 0:
 		return actions.Require(true, text, "no other node that answers has a different value")
 	case len(with) > 0 || c.clusterWide():
-		return actions.Require(true, text, "more nodes agree than before; "+c.values(apart)+" still "+phrase.Agree(len(apart), "differs", "differ"))
+		return actions.Require(true, text, "more nodes agree than before; "+c.values(apart)+" still "+humanize.Agree(len(apart), "differs", "differ"))
 	}
 	check := actions.Require(false, text, c.subject.name+" would differ: "+c.values(apart)+". Change it on all nodes").
 		RefusedAs("would-differ")
@@ -203,7 +203,7 @@ func (c *settingCase) values(nodes []*model.Node) string {
 		value, _ := c.valueAfter(n)
 		out[i] = fmt.Sprintf("%s has %s", n.Name, displayValue(value))
 	}
-	return phrase.And(out)
+	return humanize.And(out)
 }
 
 // distinct requires that a setting that must be unique per node stays so.

@@ -8,14 +8,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -275,7 +274,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	if len(persisted) > 0 {
 		const text = "mysqld-auto.cnf of %s has a persisted value, which overrides the option files at the next " +
 			"start. Run RESET PERSIST %s or SET PERSIST there."
-		p.Effects = append(p.Effects, fmt.Sprintf(text, phrase.And(persisted), c.subject.name))
+		p.Effects = append(p.Effects, fmt.Sprintf(text, humanize.And(persisted), c.subject.name))
 	}
 	p.Undo = c.undoText(p.Steps)
 }
@@ -284,7 +283,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 func (c *settingCase) addRisks(p *actions.Plan, dangers []model.Finding) {
 	slices.SortStableFunc(dangers, func(a, b model.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	for _, f := range dangers {
-		risk.Add(p, prose.Join(f.Title, f.Why))
+		risk.Add(p, humanize.Join(f.Title, f.Why))
 	}
 	value, _ := c.valueAfter(c.nodes[0])
 	if slices.Contains(effect.OfSetting(c.subject.name, value), effect.ClientsServed) {
@@ -304,10 +303,10 @@ func (c *settingCase) addConnectionMemory(p *actions.Plan) {
 			continue
 		}
 		cost := fmt.Sprintf("At work, %s can take %s with buffers of the default sizes.",
-			phrase.Count(int(more), "more connection"), phrase.Bytes(more*lookup.SessionBytes))
+			humanize.Count(int(more), "more connection"), humanize.Bytes(more*lookup.SessionBytes))
 		room := "It is not known how much memory the host of " + n.Name + " has left."
 		if left := lookup.MemoryLeft(n); left.Known {
-			room = "The host of " + n.Name + " has " + phrase.Bytes(left.V) + " left."
+			room = "The host of " + n.Name + " has " + humanize.Bytes(left.V) + " left."
 		}
 		p.Effects = append(p.Effects, cost+" "+room)
 	}
@@ -323,7 +322,7 @@ func (c *settingCase) undoText(steps []actions.Step) string {
 	}
 	all := make([]string, 0, len(same.Keys))
 	for _, sql := range same.Keys {
-		all = append(all, "On "+phrase.And(same.Of[sql])+", run "+sql+";")
+		all = append(all, "On "+humanize.And(same.Of[sql])+", run "+sql+";")
 	}
 	return strings.Join(all, " ")
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -46,15 +46,15 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	n := r.Runner.Latest().Node(st.Node)
 	now, err := subject.query(ctx, r, n)
 	if err != nil {
-		text := prose.Join(notRun, "The value cannot be read again.", err.Error())
+		text := humanize.Join(notRun, "The value cannot be read again.", err.Error())
 		return actions.Outcome{Stage: actions.Stopped, Text: text}
 	}
 	if reason := t.changedSince(subject.name, n.Name, now); reason != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: reason.Code, Text: prose.Join(notRun, reason.Text)}
+		return actions.Outcome{Stage: actions.Stopped, Code: reason.Code, Text: humanize.Join(notRun, reason.Text)}
 	}
 	l, err := r.Link(ctx, n)
 	if err != nil {
-		return actions.Outcome{Stage: actions.Wrong, Text: prose.Join(notRun, err.Error())}
+		return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(notRun, err.Error())}
 	}
 	out := l.Apply(ctx, actions.ApplyTimeout, st.Text)
 	t.sent = out.Stage != actions.Wrong
@@ -78,7 +78,7 @@ func (t *settingSubject) verifyStep(ctx context.Context, r *actions.Run, st *act
 	}
 	now, err := t.query(ctx, r, n)
 	if err != nil {
-		return actions.Verifying, prose.Join("The value cannot be checked.", err.Error())
+		return actions.Verifying, humanize.Join("The value cannot be checked.", err.Error())
 	}
 	target.got, target.known = now, true
 	changed := fmt.Sprintf("%s is %s, and was %s.", t.name, displayValue(now), displayValue(target.was))

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // keeper is a guide that returns a node it has taken out, without a question, when clients have no other.

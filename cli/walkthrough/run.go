@@ -11,10 +11,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
 )
 
@@ -196,7 +196,7 @@ func (w *Walkthrough) printOnce(text, line string, waits bool) {
 	case w.showProgress(""), time.Since(w.shownAt) < pause:
 		return
 	default:
-		waited := phrase.Span(time.Since(w.since))
+		waited := humanize.Span(time.Since(w.since))
 		w.Print(fmt.Sprintf("  %s %s (%s so far)", time.Now().Format(time.TimeOnly), model.Printable(line, 300), waited))
 	}
 	w.shown, w.shownAt = text, time.Now()
@@ -438,7 +438,7 @@ func (w *Walkthrough) printProgress(news <-chan actions.Progress, note string, t
 			return false
 		case <-redraw.C:
 			if took := time.Since(began); took >= progressInterval {
-				w.showProgress("still running, for " + phrase.Span(took) + "; " + note)
+				w.showProgress("still running, for " + humanize.Span(took) + "; " + note)
 			}
 		}
 	}

@@ -15,9 +15,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model"
 )
 
 // codeKinds classifies server error codes.
@@ -246,7 +247,7 @@ func tlsReason(err error) string {
 		return "TLS: the certificate names its host only as the Common Name (CN), which VERIFY_IDENTITY does not accept: " +
 			"issue one with a subjectAltName, or use --ssl-mode=VERIFY_CA"
 	}
-	return "TLS: the certificate is for " + phrase.Some(hosts) + ", not for " + wrong.Host +
+	return "TLS: the certificate is for " + humanize.Some(hosts) + ", not for " + wrong.Host +
 		": give each node by the name in its certificate, as arguments or as seeds"
 }
 

@@ -15,7 +15,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -209,7 +209,7 @@ func TestARefusedCertificateIsTheReasonThatIsGiven(t *testing.T) {
 
 func TestRandomAnswersEndOnlyTheirConnection(t *testing.T) {
 	r := rand.New(rand.NewPCG(14, 5)) //nolint:gosec // answers to try, no secrets
-	for range short.Count(2000) {
+	for range testkit.ShortCount(2000) {
 		text := append(packet(1, "\x01"), column()...)
 		for range 1 + r.IntN(8) {
 			text[r.IntN(len(text))] = byte(r.IntN(256))

@@ -16,8 +16,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // The driver applies TLS above the connection that it dials, where limitedConn could not inspect the packets. So the

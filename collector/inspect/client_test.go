@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/demo/group"
 )
 
 func TestTheTrueClientIsFoundAtOnceThoughAnotherBalancerHangs(t *testing.T) {

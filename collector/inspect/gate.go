@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // mostViews bounds the views that are looked into for one statement.
@@ -44,7 +44,7 @@ func (x *Explainer) admit(ctx context.Context, text string) (admitted, why strin
 	}
 	switch {
 	case len(x.withheld) > 0:
-		why = model.Printable("planning it may run "+phrase.And(x.withheld)+optIn, 0)
+		why = model.Printable("planning it may run "+humanize.And(x.withheld)+optIn, 0)
 	case advice.Placeholders(text) > 0:
 		why = "it is a prepared statement with unknown parameters"
 	default:
@@ -95,7 +95,7 @@ func codeInViews(ctx context.Context, s *ask.Session, text, schema string, seen 
 		case advice.Locks(definition):
 			return wouldLock, nil
 		case len(parts) > 0:
-			return fmt.Sprintf("planning it may run %s in the view %s%s", phrase.And(parts), v.name, optIn), nil
+			return fmt.Sprintf("planning it may run %s in the view %s%s", humanize.And(parts), v.name, optIn), nil
 		}
 		if why, err := codeInViews(ctx, s, definition, v.name.Schema, seen); why != "" || err != nil {
 			return why, err

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // fewAppliers comes last: more of them help only if there is work that can run in parallel, and CPU and disk to run it on.
@@ -22,7 +22,7 @@ func fewAppliers(c *comparison) *rule.Bottleneck {
 	says := "has too few appliers, " + f.Appliers.Text()
 	most, who := c.mostAppliers()
 	if most > f.Appliers.V {
-		says += " against " + phrase.Int(most) + " on " + who
+		says += " against " + humanize.Int(most) + " on " + who
 	} else if f.Appliers.V > 1 {
 		return nil // as many are enough for its peers
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/proof"
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A candidate is a cause with its test, which returns nil unless the evidence supports it.
@@ -138,5 +138,5 @@ func (c *comparison) undecided() rule.Bottleneck {
 }
 
 func (c *comparison) commitEvidence() model.Evidence {
-	return rule.Reported(c.own.Node, c.workers()+" in commit", phrase.Percent(c.own.inCommit(c.kind))+" of the time")
+	return rule.Reported(c.own.Node, c.workers()+" in commit", humanize.Percent(c.own.inCommit(c.kind))+" of the time")
 }

@@ -3,8 +3,8 @@ package bottleneck
 import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // mostOfCPU is the share of the busy CPU from which the server itself is what keeps it busy.
@@ -37,7 +37,7 @@ func neighbour(c *comparison) *rule.Bottleneck {
 	}
 	others := c.value(cpu) - c.value(serverCPU)
 	b := &rule.Bottleneck{
-		Says: "loses its CPU to other programs, which take " + phrase.Percent(others) + " of it",
+		Says: "loses its CPU to other programs, which take " + humanize.Percent(others) + " of it",
 		Why:  "The CPU of its host or container is full, and the server has the smaller part of it.",
 		Do:   []string{"Find them with top on the host of " + c.own.Name + ", often a backup or its compression, and stop, move or renice them."},
 	}

@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -150,14 +150,14 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 	if !c.waitsForRedo() || !own.Known || cpuInDoubt {
 		return nil
 	}
-	says := "waits for its redo log of " + phrase.Bytes(own.V) + ", " + phrase.Percent(c.value(checkpoint)) + " full"
+	says := "waits for its redo log of " + humanize.Bytes(own.V) + ", " + humanize.Percent(c.value(checkpoint)) + " full"
 	larger := c.largerRedo()
 	if theirs, _ := c.onPeers(checkpoint); larger < 0 && (theirs.V < redoFull || c.standsOut(diskLatency, slowMillis) || c.syncMillis() > 0) {
 		return nil
 	}
 	if larger >= 0 {
 		_, theirs := redoSize(c.peers[larger].Node)
-		says += ", against " + phrase.Bytes(theirs.V) + " on " + c.peers[larger].Name
+		says += ", against " + humanize.Bytes(theirs.V) + " on " + c.peers[larger].Name
 	}
 	return &rule.Bottleneck{
 		Says: says, Alike: larger < 0, Shared: larger < 0,

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A figure is something that can be compared between nodes. More of it is worse.
@@ -36,16 +36,16 @@ func number(v float64) string {
 }
 
 func millis(v float64) string { return number(v) + " ms" }
-func size(v float64) string   { return phrase.Bytes(int64(v)) }
+func size(v float64) string   { return humanize.Bytes(int64(v)) }
 
 // Over SQL.
 var (
 	misses       = ofUsage("buffer pool misses a second", number, func(u *model.Usage) model.Real { return u.PoolMisses })
-	poolFree     = ofUsage("buffer pool free", phrase.Percent, func(u *model.Usage) model.Real { return u.PoolFree })
+	poolFree     = ofUsage("buffer pool free", humanize.Percent, func(u *model.Usage) model.Real { return u.PoolFree })
 	poolSize     = ofUsage("buffer pool", size, func(u *model.Usage) model.Real { return asReal(u.PoolBytes) })
 	pendingReads = ofUsage("reads pending", number, func(u *model.Usage) model.Real { return asReal(u.PendingReads) })
 	fsyncs       = ofUsage("fsyncs a second", number, func(u *model.Usage) model.Real { return u.Fsyncs })
-	checkpoint   = ofUsage("redo log in use", phrase.Percent, func(u *model.Usage) model.Real { return u.Checkpoint })
+	checkpoint   = ofUsage("redo log in use", humanize.Percent, func(u *model.Usage) model.Real { return u.Checkpoint })
 	redoWritten  = ofUsage("redo written a second", size, func(u *model.Usage) model.Real { return u.RedoBytes })
 	rowsRead     = ofUsage("rows read a second", number, func(u *model.Usage) model.Real { return u.RowsRead })
 	rowsScanned  = ofUsage("rows scanned a second", number, func(u *model.Usage) model.Real { return u.RowsScanned })
@@ -62,15 +62,15 @@ var (
 // From the host.
 var (
 	cores       = ofHost("cores", number, func(h *model.HostUsage) model.Real { return h.Cores })
-	cpu         = ofHost("CPU in use", phrase.Percent, func(h *model.HostUsage) model.Real { return h.CPU })
-	serverCPU   = ofHost("CPU used by the server", phrase.Percent, func(h *model.HostUsage) model.Real { return h.ServerCPU })
-	throttled   = ofHost("time at the CPU quota", phrase.Percent, func(h *model.HostUsage) model.Real { return h.Throttled })
-	steal       = ofHost("CPU stolen", phrase.Percent, func(h *model.HostUsage) model.Real { return h.Steal })
+	cpu         = ofHost("CPU in use", humanize.Percent, func(h *model.HostUsage) model.Real { return h.CPU })
+	serverCPU   = ofHost("CPU used by the server", humanize.Percent, func(h *model.HostUsage) model.Real { return h.ServerCPU })
+	throttled   = ofHost("time at the CPU quota", humanize.Percent, func(h *model.HostUsage) model.Real { return h.Throttled })
+	steal       = ofHost("CPU stolen", humanize.Percent, func(h *model.HostUsage) model.Real { return h.Steal })
 	swapped     = ofHost("in swap", size, func(h *model.HostUsage) model.Real { return asReal(h.Swapped) })
 	majorFaults = ofHost("major page faults a second", number, func(h *model.HostUsage) model.Real { return h.MajorFaults })
-	diskBusy    = ofHost("disk busy", phrase.Percent, func(h *model.HostUsage) model.Real { return h.DiskBusy })
+	diskBusy    = ofHost("disk busy", humanize.Percent, func(h *model.HostUsage) model.Real { return h.DiskBusy })
 	diskLatency = ofHost("disk latency", millis, func(h *model.HostUsage) model.Real { return h.DiskLatency })
-	diskLimit   = ofHost("disk limit in use", phrase.Percent, func(h *model.HostUsage) model.Real { return h.DiskLimitUsed })
+	diskLimit   = ofHost("disk limit in use", humanize.Percent, func(h *model.HostUsage) model.Real { return h.DiskLimitUsed })
 )
 
 // What is read and written, in bytes.

@@ -2,8 +2,8 @@ package bottleneck
 
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func swapping(c *comparison) *rule.Bottleneck {
@@ -46,7 +46,7 @@ func coldPool(c *comparison) *rule.Bottleneck {
 		}
 	}
 	return &rule.Bottleneck{
-		Says: "has a cold buffer pool, " + phrase.Percent(1-c.value(poolFree)) + " filled, " + c.against(misses, " misses a second"),
+		Says: "has a cold buffer pool, " + humanize.Percent(1-c.value(poolFree)) + " filled, " + c.against(misses, " misses a second"),
 		Why:  "It reads from disk what the others have in memory. That ends by itself as the pool fills.",
 		Do: []string{
 			"Let it warm up, and send few clients to " + c.own.Name + " until then.",

@@ -3,8 +3,8 @@ package bottleneck
 import (
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // slowNetwork is only for clients: a write-set in the receive queue has already crossed the network.
@@ -34,7 +34,7 @@ func slowNetwork(c *comparison) *rule.Bottleneck {
 	}
 	return &rule.Bottleneck{
 		Rivals: rivals,
-		Says:   "waits for the network, " + phrase.Millis(delay) + " for each commit",
+		Says:   "waits for the network, " + humanize.Millis(delay) + " for each commit",
 		Why:    "A write-set is ordered only when all nodes have it, so the slowest path between them is part of every commit.",
 		Do: []string{
 			"On every host, check for retransmissions to the other nodes (ss -ti 'dport = 4567'), interface errors and a full link.",

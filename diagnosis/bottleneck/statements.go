@@ -5,10 +5,10 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -130,7 +130,7 @@ func (r resource) shares(readings []*model.Node, ids *model.OSThreads) (all []st
 // nameIn puts the costliest statement into a verdict, ahead of its other advice.
 func (a *attribution) nameIn(b *rule.Bottleneck, n *model.Node) {
 	const worthNaming = 0.2
-	percent := func(share float64) string { return phrase.Percent(min(share, 1)) + " of " + a.name }
+	percent := func(share float64) string { return humanize.Percent(min(share, 1)) + " of " + a.name }
 	top := &a.top
 	b.Statement, b.Evidence = "", []model.Evidence{rule.Reported(n, "clients' statements", percent(a.share))}
 	if top.Share < worthNaming {
@@ -147,7 +147,7 @@ func (a *attribution) nameIn(b *rule.Bottleneck, n *model.Node) {
 	}
 	first := "Start with " + b.Statement + ": it takes " + percent(top.Share) + " on " + n.Name
 	if len(top.threads) > 0 {
-		first += ", in " + phrase.Agree(len(top.threads), "thread ", "threads ") + phrase.Some(top.threads)
+		first += ", in " + humanize.Agree(len(top.threads), "thread ", "threads ") + humanize.Some(top.threads)
 	}
 	b.Do = slices.Insert(b.Do, 0, first+".")
 }

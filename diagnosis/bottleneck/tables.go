@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -77,7 +77,7 @@ func missingIndex(c *comparison) *rule.Bottleneck {
 		name := c.own.Name
 		return &rule.Bottleneck{
 			Table: table,
-			Says:  "lacks the " + phrase.Agree(len(names), "index ", "indexes ") + phrase.Some(names) + " of " + table + " that " + peer + " has",
+			Says:  "lacks the " + humanize.Agree(len(names), "index ", "indexes ") + humanize.Some(names) + " of " + table + " that " + peer + " has",
 			Why:   "It scans the table, where its peers can look rows up. A schema change probably ran on some nodes only.",
 			Do: []string{
 				"Compare SHOW CREATE TABLE " + table + " on " + name + " and " + peer + ".",

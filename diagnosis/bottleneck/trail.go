@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -102,7 +102,7 @@ func workOf(on *model.Sample, p *model.Process) (whose kind, busy bool) {
 	case p.Active():
 		return ofClients, commits(p) || threads.Works(p.State)
 	case p.Command == "Slave_SQL" || p.Command == "Slave_worker":
-		return ofReplica, commits(p) || !phrase.ContainsFold(p.State, "waiting")
+		return ofReplica, commits(p) || !humanize.ContainsFold(p.State, "waiting")
 	case p.User != model.SystemUser || p.Command == "Slave_IO" || p.State == "":
 		return ofAppliers, false
 	}
@@ -126,7 +126,7 @@ var seekStates = []string{
 }
 
 func seeks(p *model.Process) bool {
-	return slices.ContainsFunc(seekStates, func(part string) bool { return phrase.ContainsFold(p.State, part) })
+	return slices.ContainsFunc(seekStates, func(part string) bool { return humanize.ContainsFold(p.State, part) })
 }
 
 // mean is unknown unless one of the values is known.

@@ -3,9 +3,9 @@ package configuration
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var backupRule = rule.Rule{
@@ -25,7 +25,7 @@ func findOverdueBackup(v *rule.View) []model.Finding {
 	f := model.Finding{
 		About: "missing", Title: "No finished backup was found",
 		Why:      "A DROP TABLE or a wrong DELETE reaches every node at once. Only a backup brings those rows back.",
-		Evidence: []model.Evidence{rule.Fact("", "backup_max_age", phrase.Span(b.MaxAge))},
+		Evidence: []model.Evidence{rule.Fact("", "backup_max_age", humanize.Span(b.MaxAge))},
 		Do:       backupAdvice(b),
 	}
 	for _, missing := range backup.MissingPaths(b) {
@@ -44,7 +44,7 @@ func findOverdueBackup(v *rule.View) []model.Finding {
 		f.Do = append([]string{"Run galeratop doctor: it prints the grant or the sudoers rule, if one is missing."}, f.Do...)
 	}
 	if known {
-		f.About, f.Title, f.Timed = "old", "The last known backup is "+phrase.Roughly(age)+" old", true
+		f.About, f.Title, f.Timed = "old", "The last known backup is "+humanize.Roughly(age)+" old", true
 		f.Evidence = append(f.Evidence, rule.Fact("", "last backup", backup.Details(v.Snapshot)))
 	}
 	return []model.Finding{f}

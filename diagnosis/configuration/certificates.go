@@ -7,9 +7,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const certificateSource = "documentation of socket.ssl_cert and socket.ssl_reload; tried on MariaDB 10.11 and 11.8"
@@ -29,7 +29,7 @@ func findExpired(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "The Galera certificate of " + phrase.Some(rule.NodeNames(nodes)) + " has expired: renew it before any restart"
+	f.Title = "The Galera certificate of " + humanize.Some(rule.NodeNames(nodes)) + " has expired: renew it before any restart"
 	f.Since = firstEnd(nodes)
 	step.Set(&f, []step.Step{
 		{Text: "Do not stop or restart any node, " +
@@ -53,7 +53,7 @@ func findExpiring(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "The Galera certificate of " + phrase.Some(rule.NodeNames(nodes)) + " expires in " + phrase.Roughly(firstEnd(nodes).Sub(v.At))
+	f.Title = "The Galera certificate of " + humanize.Some(rule.NodeNames(nodes)) + " expires in " + humanize.Roughly(firstEnd(nodes).Sub(v.At))
 	f.Do = []string{galera.RenewCertificate(nodes[0])}
 	return []model.Finding{f}
 }
@@ -64,7 +64,7 @@ func findUnseen(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "It is unknown when the Galera certificate of " + phrase.Some(rule.NodeNames(nodes)) + " expires"
+	f.Title = "It is unknown when the Galera certificate of " + humanize.Some(rule.NodeNames(nodes)) + " expires"
 	f.Do = []string{"Let this host reach the members' group port, or set host_command: galeratop then runs openssl s_client on their hosts."}
 	return []model.Finding{f}
 }

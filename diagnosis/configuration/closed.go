@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // closedRules cover settings that are tolerable on one node but not on all.
@@ -44,7 +44,7 @@ func onAllMembers(v *rule.View, id, title, why, do string) []model.Finding {
 			if !is || len(n.Links()) > 0 {
 				return nil
 			}
-			f.Title = fmt.Sprintf(title, name, phrase.Count(len(members), "node"))
+			f.Title = fmt.Sprintf(title, name, humanize.Count(len(members), "node"))
 			f.Nodes = append(f.Nodes, n.ID)
 			f.Evidence = append(f.Evidence, rule.Reported(n, name, value))
 		}

@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func findKeptCopies(v *rule.View) (out []model.Finding) {
@@ -46,5 +46,5 @@ func sizeOf(copies ...clue.KeptCopy) string {
 	if prefix != "" && bytes == 0 {
 		return "size unknown"
 	}
-	return prefix + phrase.Bytes(bytes)
+	return prefix + humanize.Bytes(bytes)
 }

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const flushing = "innodb_flush_log_at_trx_commit"
@@ -40,7 +40,7 @@ func findNonDurable(v *rule.View) []model.Finding {
 		return nil
 	}
 	f.Nodes = rule.IDs(nodes)
-	f.Title = phrase.Some(names) + " can lose confirmed commits if nodes crash together"
+	f.Title = humanize.Some(names) + " can lose confirmed commits if nodes crash together"
 	f.Why = "They flush commits to disk about once a second. If one node crashes, nothing is lost: the others have the data. " +
 		"If all go down within that second, as in a power cut, the last commits are lost even though clients got an OK for them."
 	f.Do = []string{

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // findIdleEvents finds scheduled events that nobody has disabled, and that no member runs. In a cluster that replicates
@@ -41,7 +41,7 @@ func findIdleEvents(v *rule.View) []model.Finding {
 		return nil
 	}
 	if len(idle) > 1 {
-		f.Title = "Scheduled events run on no node: " + phrase.Some(idle)
+		f.Title = "Scheduled events run on no node: " + humanize.Some(idle)
 	}
 	if !slices.ContainsFunc(v.Nodes, schedules) { // that may be meant
 		f.Level, f.Kind = model.LevelNotice, model.KindStanding

@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var sharedNames = rule.Rule{
@@ -43,7 +43,7 @@ func groupName(n *model.Node) (name string, suspect bool) {
 }
 
 func sharedName(name string, nodes []*model.Node) model.Finding {
-	first, count := nodes[0].SharedName, phrase.Count(len(nodes), "node")
+	first, count := nodes[0].SharedName, humanize.Count(len(nodes), "node")
 	f := model.Finding{
 		About: "wsrep_node_name=" + name,
 		Title: count + " have the same wsrep_node_name, " + cutValue(first) + ": they are shown by address",

@@ -13,10 +13,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/headroom"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // routineRules warn of what has not hurt yet.
@@ -86,7 +86,7 @@ func runningOut(n *model.Node, l *clue.Limit) model.Finding {
 		About: strings.TrimSpace(n.ID + " " + string(l.Of) + " " + l.In.Variable), Nodes: []string{n.ID},
 		Title: n.Name + " is running out of " + what + ": " + headroom.Left(l),
 		Why:   "At the limit: " + kind.AtLimit, Do: []string{kind.Do},
-		Evidence: []model.Evidence{rule.Reported(n, kind.Name+" in use", phrase.Percent(min(l.Share(), 1)))},
+		Evidence: []model.Evidence{rule.Reported(n, kind.Name+" in use", humanize.Percent(min(l.Share(), 1)))},
 	}
 	f.Blame.Subject = l.Name
 	if l.In.Path != "" {

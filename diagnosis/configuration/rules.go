@@ -9,9 +9,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
 )
 
@@ -209,7 +209,7 @@ func differing(v *rule.View) []model.Finding {
 			for i, part := range order {
 				if missing := settings.MissingItems(e.Name, order[1-i], part); missing != "" {
 					has := values[part]
-					f.Title = e.Name + " differs: " + phrase.Some(rule.NodeNames(has)) + phrase.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
+					f.Title = e.Name + " differs: " + humanize.Some(rule.NodeNames(has)) + humanize.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
 				}
 			}
 		}
@@ -273,7 +273,7 @@ func describeValues(values map[string][]*model.Node, order []string) string {
 	parts := make([]string, len(order))
 	for i, value := range order {
 		names := rule.NodeNames(values[value])
-		parts[i] = phrase.Some(names) + phrase.Agree(len(names), " has ", " have ") + cutValue(value)
+		parts[i] = humanize.Some(names) + humanize.Agree(len(names), " has ", " have ") + cutValue(value)
 	}
 	return strings.Join(parts, ", ")
 }
@@ -319,7 +319,7 @@ func describeReleases(v *rule.View, servers map[string][]*model.Node, builds []s
 	}
 	oldest := slices.MinFunc(order, func(a, b string) int { return cmp.Compare(model.ParseRelease(a), model.ParseRelease(b)) })
 	names := rule.NodeNames(releases[oldest])
-	return phrase.Some(names) + phrase.Agree(len(names), " is", " are") + " still on " + oldest
+	return humanize.Some(names) + humanize.Agree(len(names), " is", " are") + " still on " + oldest
 }
 
 // findSSTPasswords needs the option files to be sure: a server masks "mysql:", which has no password, like any value.

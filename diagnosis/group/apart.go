@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // apartRules are about what a split brain leaves behind.
@@ -90,7 +90,7 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 	case serving == 1:
 		f.Title = sideLabel(v, lost) + " diverged from " + sideLabel(v, kept) + ": " + whatKeepsApart(v.NodesOf(lost))
 		f.Why = "Both sides share one history and continued from the same seqno. A node of the other side may therefore get IST: it then keeps its own rows and reports Synced. " +
-			"That " + sideLabel(v, inside) + " " + phrase.Agree(len(inside), "is", "are") + " Primary now does not make " + phrase.Agree(len(inside), "its", "their") + " writes the right ones to keep."
+			"That " + sideLabel(v, inside) + " " + humanize.Agree(len(inside), "is", "are") + " Primary now does not make " + humanize.Agree(len(inside), "its", "their") + " writes the right ones to keep."
 		if slices.Contains(outside, kept[0]) { // nobody could give the others the data that is kept
 			rebuild = step.Step{Text: "Follow galeratop recover: " + sideLabel(v, kept) + " has to be Primary " +
 				"before any node gets a new copy."}

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
@@ -19,8 +19,8 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 	f := &model.Finding{
 		Title: missingArbitrators(missing, a),
 		Evidence: []model.Evidence{
-			{Variable: "arbitrators", Value: fmt.Sprintf("%d, and %d until %s ago", a.Now, a.Most, phrase.Span(v.At.Sub(a.Seen)))},
-			rule.Reported(n, "wsrep_cluster_size", phrase.Int(c.Size.V)), rule.Reported(n, "wsrep_incoming_addresses", n.Status().IncomingAddrs),
+			{Variable: "arbitrators", Value: fmt.Sprintf("%d, and %d until %s ago", a.Now, a.Most, humanize.Span(v.At.Sub(a.Seen)))},
+			rule.Reported(n, "wsrep_cluster_size", humanize.Int(c.Size.V)), rule.Reported(n, "wsrep_incoming_addresses", n.Status().IncomingAddrs),
 		},
 		Why: "It counts as a member but holds no data. Without it ",
 		Do: []string{
@@ -29,10 +29,10 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 		},
 	}
 	if a.Seen.IsZero() { // it left before this process began
-		f.Evidence[0].Value = fmt.Sprintf("%d; expected on %s", a.Now, phrase.And(v.ArbitratorHosts))
+		f.Evidence[0].Value = fmt.Sprintf("%d; expected on %s", a.Now, humanize.And(v.ArbitratorHosts))
 	}
 	if a.Lost {
-		f.Evidence = slices.Insert(f.Evidence, 1, model.Evidence{Variable: "commits stalled", Value: "for " + phrase.Span(a.Stalled) + ", then the view changed"})
+		f.Evidence = slices.Insert(f.Evidence, 1, model.Evidence{Variable: "commits stalled", Value: "for " + humanize.Span(a.Stalled) + ", then the view changed"})
 	}
 	if !c.Quorum.EvenSplit {
 		f.Title += fmt.Sprintf(": the %d members left cannot split into equal halves", len(c.Quorum.Votes))
@@ -50,23 +50,23 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 // missingArbitrators starts the title. A loss differs from a clean stop only in the stall before the group evicts the
 // member.
 func missingArbitrators(missing int, a *rule.Arbitration) string {
-	who := phrase.Count(missing, "arbitrator")
+	who := humanize.Count(missing, "arbitrator")
 	switch {
 	case a.Most == 1:
 		who = "The arbitrator"
 	case missing < a.Most:
-		who = fmt.Sprintf("%d of %s", missing, phrase.Count(a.Most, "arbitrator"))
+		who = fmt.Sprintf("%d of %s", missing, humanize.Count(a.Most, "arbitrator"))
 	}
 	if a.Lost {
-		return who + phrase.Agree(missing, " is", " are") + " lost"
+		return who + humanize.Agree(missing, " is", " are") + " lost"
 	}
-	return who + phrase.Agree(missing, " has", " have") + " left"
+	return who + humanize.Agree(missing, " has", " have") + " left"
 }
 
 // warnOfLoneArbitrator extends a finding about unreachable servers: an arbitrator may have outlived them.
 func warnOfLoneArbitrator(f *model.Finding, n int) {
 	f.Title += "; an arbitrator may still run"
-	f.Evidence = append(f.Evidence, model.Evidence{Variable: "arbitrators when a node last answered", Value: phrase.Int(int64(n))})
+	f.Evidence = append(f.Evidence, model.Evidence{Variable: "arbitrators when a node last answered", Value: humanize.Int(int64(n))})
 	f.Why += " An arbitrator left alone stays Primary: no server can join it, since it has no data, " +
 		"and one that tries aborts with a misleading error about the protocol version."
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var evictionRules = []rule.Rule{{
@@ -73,7 +73,7 @@ func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {
 		},
 		Evidence: []model.Evidence{
 			rule.Reported(n, "wsrep_cluster_conf_id", rule.ConfID(n.Status().ConfID)+", older than that of the others"),
-			{Node: phrase.Some(lookup.Names(members)), Variable: "wsrep_incoming_addresses", Value: listing(n)},
+			{Node: humanize.Some(lookup.Names(members)), Variable: "wsrep_incoming_addresses", Value: listing(n)},
 		},
 	}
 	if judge.StandingOf(n).Place == clue.Evicted {

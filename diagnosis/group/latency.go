@@ -7,10 +7,10 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -43,7 +43,7 @@ func Latency(v *rule.View) []model.Finding {
 		worst, bad = max(worst, mean), bad || rough
 		f.Nodes = append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence,
-			rule.Reported(n, "messages to the group", fmt.Sprintf("%s on average in the last few seconds, fastest %s", phrase.Millis(mean), phrase.Millis(past.Last.Min))),
+			rule.Reported(n, "messages to the group", fmt.Sprintf("%s on average in the last few seconds, fastest %s", humanize.Millis(mean), humanize.Millis(past.Last.Min))),
 			rule.Reported(n, "wsrep_evs_repl_latency", n.Status().EVSReplLatency))
 		if waits, writes := inCommit(n); writes > 0 {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "writers waiting in COMMIT", fmt.Sprintf("%d of %d", waits, writes)))
@@ -63,7 +63,7 @@ func Latency(v *rule.View) []model.Finding {
 	if len(f.Nodes) == 1 {
 		where += " on " + v.Names(f.Nodes)[0]
 	}
-	f.Title = where + " waits " + phrase.Millis(worst) + " for "
+	f.Title = where + " waits " + humanize.Millis(worst) + " for "
 	nameDelay(v, &f)
 	f.Do = []string{
 		"Compare the nodes to see which path is slow, and check that network: errors, retransmissions, a saturated link.",
@@ -97,7 +97,7 @@ func badLink(v *rule.View, f *model.Finding) {
 	if suspects := lateNodes(v); len(suspects) == 1 || len(suspects) == 2 && len(v.Nodes) > 2 {
 		link = "the link of " + suspects[0]
 		if len(suspects) == 2 {
-			link = "the link between " + phrase.And(suspects)
+			link = "the link between " + humanize.And(suspects)
 		}
 	}
 	rival := " or be overloaded"
@@ -125,7 +125,7 @@ func lateNodes(v *rule.View) []string {
 			names = append(names, n.Name)
 		}
 	}
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	return names
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // linkRules cover flapping and delayed members.
@@ -61,9 +61,9 @@ func findDropping(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		About: worst.ID, Nodes: []string{worst.ID},
-		Title: fmt.Sprintf("%s keeps leaving the cluster: %d times in %s", worst.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
+		Title: fmt.Sprintf("%s keeps leaving the cluster: %d times in %s", worst.Name, len(times), humanize.Span(v.At.Sub(times[0]))),
 		Evidence: []model.Evidence{
-			rule.Reported(worst, "dropped out of the Primary Component", phrase.Count(len(times), "time")),
+			rule.Reported(worst, "dropped out of the Primary Component", humanize.Count(len(times), "time")),
 			rule.Reported(worst, "connection", connectionText(worst, v)),
 			rule.Reported(worst, "wsrep_cluster_conf_id", rule.ConfID(worst.Status().ConfID)),
 		},
@@ -106,9 +106,9 @@ func findFlapping(v *rule.View) []model.Finding {
 	last := v.Past.Node(worst.ID).ViewChanges[most-1]
 	return []model.Finding{{
 		Blame: clue.Blame{Past: v.At.Sub(last) > settled},
-		Title: fmt.Sprintf("The membership is flapping: %d view changes in %s", most, phrase.Span(rule.FlapSpan)),
+		Title: fmt.Sprintf("The membership is flapping: %d view changes in %s", most, humanize.Span(rule.FlapSpan)),
 		Evidence: []model.Evidence{
-			rule.Reported(worst, "changes of wsrep_cluster_conf_id", phrase.Int(int64(most))),
+			rule.Reported(worst, "changes of wsrep_cluster_conf_id", humanize.Int(int64(most))),
 			rule.Reported(worst, "wsrep_cluster_conf_id", rule.ConfID(worst.Status().ConfID)),
 		},
 		Why: "Every view change briefly blocks all writes. Usually one node or link keeps failing, " +
@@ -163,10 +163,10 @@ func findDelayed(v *rule.View) []model.Finding {
 		}
 		names = append(names, name)
 	}
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	slices.Sort(f.Nodes)
 	f.Nodes = slices.Compact(f.Nodes)
-	f.Title = phrase.And(names) + phrase.Agree(len(names), " answers", " answer") + " the other nodes late"
+	f.Title = humanize.And(names) + humanize.Agree(len(names), " answers", " answer") + " the other nodes late"
 	return []model.Finding{f}
 }
 
@@ -186,7 +186,7 @@ func delays(v *rule.View) []*delay {
 			if i < 0 {
 				i, out = len(out), append(out, &delay{uuid: d.uuid, address: d.address})
 			}
-			out[i].by = append(out[i].by, rule.Reported(n, "wsrep_evs_delayed", fmt.Sprintf("%s %s", d.address, phrase.Count(d.times, "time"))))
+			out[i].by = append(out[i].by, rule.Reported(n, "wsrep_evs_delayed", fmt.Sprintf("%s %s", d.address, humanize.Count(d.times, "time"))))
 			out[i].nodes = append(out[i].nodes, n.ID)
 		}
 	}

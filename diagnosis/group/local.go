@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // asLocalhost reports whether the server takes us for a client on its own host.
@@ -39,7 +39,7 @@ func findLocalAccount(v *rule.View) []model.Finding {
 	return []model.Finding{{
 		Nodes: hidden,
 		Title: fmt.Sprintf("This login is local only: create an account to see %s; %s is %s, Primary with %s",
-			phrase.Some(v.SortedNames(hidden)), own.Name, status.State(), phrase.Count(int(status.ClusterSize.V), "member")),
+			humanize.Some(v.SortedNames(hidden)), own.Name, status.State(), humanize.Count(int(status.ClusterSize.V), "member")),
 		Evidence: []model.Evidence{denied, rule.Reported(own, "wsrep_incoming_addresses", status.IncomingAddrs)},
 		Why: "The account works on this host only, as root does through the socket. Of the other members, " + own.Name +
 			" knows only that they are in the group. Their state and their clients are not seen.",

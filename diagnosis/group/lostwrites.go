@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var lostWritesRules = []rule.Rule{{
@@ -42,7 +42,7 @@ func lostWrites(side []model.LostWrites) model.Finding {
 	for _, l := range side {
 		name, what := model.Printable(l.Node, 80), "nothing could be saved"
 		if l.File != "" {
-			what = phrase.Count(l.Transactions, "transaction") + " in " + l.File
+			what = humanize.Count(l.Transactions, "transaction") + " in " + l.File
 		}
 		names = lists.AppendNew(names, name)
 		f.Evidence = append(f.Evidence, model.Evidence{
@@ -50,7 +50,7 @@ func lostWrites(side []model.LostWrites) model.Finding {
 			Value: model.Printable("by "+l.By+": "+what, 500),
 		})
 	}
-	nodes := phrase.And(names)
+	nodes := humanize.And(names)
 	const dismiss = "To do without what is left, run galeratop salvage --dismiss with the cluster."
 	if most.File == "" {
 		f.Title = "Writes of " + nodes + " may be lost, and none could be saved: see galeratop salvage"
@@ -60,7 +60,7 @@ func lostWrites(side []model.LostWrites) model.Finding {
 		}
 		return f
 	}
-	count := phrase.Count(most.Transactions, "transaction")
+	count := humanize.Count(most.Transactions, "transaction")
 	if most.Incomplete {
 		count = "About " + count
 		f.Why += " Not all write-sets could be read, so the number is not certain."

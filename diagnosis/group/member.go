@@ -11,12 +11,12 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // memberRules cover the membership problems of single nodes.
@@ -432,7 +432,7 @@ func manyServers(_ *rule.View, n *model.Node) *model.Finding {
 		f.Why = "It is probably a load balancer. The nodes behind it were found, so nothing here depends on where it leads."
 	}
 	if n.Elsewhere > 0 {
-		f.Evidence = append(f.Evidence, rule.Reported(n, "another server answered", phrase.Count(n.Elsewhere, "time")))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "another server answered", humanize.Count(n.Elsewhere, "time")))
 	}
 	if n.Failure != nil {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "connection", string(n.Failure.Kind)))

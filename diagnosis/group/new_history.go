@@ -6,8 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // foundedRules cover a cluster that was bootstrapped with a new history.
@@ -47,17 +47,17 @@ func findNewHistory(v *rule.View) []model.Finding {
 		}
 		out.Evidence = append(out.Evidence, rule.Reported(n, "seqno in the old history", fmt.Sprintf("%d, %s", w.Seqno, word)))
 	}
-	out.Title = fmt.Sprintf("The cluster was re-bootstrapped on %s, without the writes of %s", founder.Name, phrase.And(append(gone, left...)))
+	out.Title = fmt.Sprintf("The cluster was re-bootstrapped on %s, without the writes of %s", founder.Name, humanize.And(append(gone, left...)))
 	out.Why = "It was started as a new cluster, with an empty gcomm:// or --wsrep-new-cluster, while others had newer data. Each joiner gets its data by SST and loses its own, " +
 		"and all nodes look fine afterwards."
 	if len(left) > 0 {
 		step.Add(&out, step.On(model.EffectStop,
-			"Keep "+phrase.And(left)+" from joining: stop its server now, and copy its data directory."))
+			"Keep "+humanize.And(left)+" from joining: stop its server now, and copy its data directory."))
 	}
 	step.Add(&out, step.Harmless(
 		"If the new cluster was intended, acknowledge this. Otherwise stop application writes, "+
 			"and find the newest backup, replica or copy of the data.",
-		"Binary logs on "+phrase.Or(append(gone, left...))+" may still have the writes. "+
+		"Binary logs on "+humanize.Or(append(gone, left...))+" may still have the writes. "+
 			"Copy them before they are purged.")...)
 	return []model.Finding{out}
 }

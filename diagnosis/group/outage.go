@@ -11,10 +11,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // joinRules come before the rules that see only that a node has not joined yet.
@@ -52,7 +52,7 @@ func noRoom(v *rule.View, n *model.Node) *model.Finding {
 	if i < 0 || (told && !n.Up() && n.Found.Largest == "") {
 		return nil
 	}
-	free := phrase.Bytes(disks[i].Available) + " free of " + phrase.Bytes(disks[i].Total)
+	free := humanize.Bytes(disks[i].Available) + " free of " + humanize.Bytes(disks[i].Total)
 	files, do := space.Trace(n, n.Found.Largest)
 	f := &model.Finding{
 		Title:    "The disk of " + n.Name + " is full: " + free,

@@ -3,8 +3,8 @@ package group
 import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -25,7 +25,7 @@ func describePartial(n *model.Node, f *model.Finding) {
 		}
 	}
 	f.Level, f.Kind = model.LevelWarning, model.KindFault
-	f.Title = n.Name + " answers, but SHOW STATUS hangs there, with " + phrase.Count(running, "statement") + " running"
+	f.Title = n.Name + " answers, but SHOW STATUS hangs there, with " + humanize.Count(running, "statement") + " running"
 	f.Why = "Logins and the process list work, so the network is not the cause. The status waits for a lock within the " +
 		"server, and clients and health checks may wait too."
 	step.Set(f, step.Harmless("Check the disks of "+n.Name+" (iostat -x), and the statements in the evidence."))

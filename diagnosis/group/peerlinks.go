@@ -7,10 +7,10 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // peerLinkRules need host access.
@@ -55,7 +55,7 @@ func findLinksDown(v *rule.View) []model.Finding {
 		}
 	}
 	f := model.Finding{
-		Title: capitalized(b.Subject(v)) + phrase.Agree(len(b.Links), " is down", " are down"),
+		Title: capitalized(b.Subject(v)) + humanize.Agree(len(b.Links), " is down", " are down"),
 		Nodes: b.Nodes, Evidence: b.Evidence,
 		Why: "Galera passes their messages through a third member, so the status variables look normal. " +
 			"Without such a member the cluster splits, even after a clean stop.",
@@ -63,12 +63,12 @@ func findLinksDown(v *rule.View) []model.Finding {
 	if len(relays) > 2 {
 		f.Title += ": other members relay"
 	} else if relays != nil {
-		f.Title += ": " + phrase.Or(lookup.MemberNames(v.Snapshot, relays...)) + " relays"
+		f.Title += ": " + humanize.Or(lookup.MemberNames(v.Snapshot, relays...)) + " relays"
 	}
 	if c := v.SolePrimary(); c != nil && c.Quorum != nil {
 		needed := slices.DeleteFunc(relays, func(id string) bool { return c.Quorum.RelaysFor(id) == nil })
 		if len(needed) > 0 {
-			names := phrase.Or(lookup.MemberNames(v.Snapshot, needed...))
+			names := humanize.Or(lookup.MemberNames(v.Snapshot, needed...))
 			f.Do = []string{"Do not stop or restart " + names + " until this is fixed."}
 		}
 	}

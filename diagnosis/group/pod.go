@@ -8,12 +8,12 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // podRules are about pods that serve. Why one does not is told by the rules for any node that is down.
@@ -70,12 +70,12 @@ func estimateSST(v *rule.View) sstEstimate {
 	}
 	return sstEstimate{
 		takes: time.Duration(min(float64(size.V)/pace, model.Century.Seconds()) * float64(time.Second)),
-		how:   fmt.Sprintf("%s of data at %s a second (%s), without preparing it", phrase.Bytes(size.V), phrase.Bytes(int64(pace)), source),
+		how:   fmt.Sprintf("%s of data at %s a second (%s), without preparing it", humanize.Bytes(size.V), humanize.Bytes(int64(pace)), source),
 	}
 }
 
 func (e sstEstimate) evidence() model.Evidence {
-	return model.Evidence{Variable: "an SST takes about", Value: phrase.Roughly(e.takes) + ": " + e.how}
+	return model.Evidence{Variable: "an SST takes about", Value: humanize.Roughly(e.takes) + ": " + e.how}
 }
 
 // probeTooShort finds pods that would be killed before an SST has ended. Once that happens, the node's own finding says it.
@@ -96,7 +96,7 @@ func probeTooShort(v *rule.View) []model.Finding {
 	first := short[0]
 	return []model.Finding{{
 		Title: fmt.Sprintf("An SST may never finish: it takes about %s, and the %s probe kills a pod after %s",
-			phrase.Roughly(sst.takes), first.Pod.Probe, phrase.Span(first.Pod.ProbeLimit)),
+			humanize.Roughly(sst.takes), first.Pod.Probe, humanize.Span(first.Pod.ProbeLimit)),
 		Evidence: []model.Evidence{probeEvidence(first), sst.evidence()}, Nodes: rule.IDs(short),
 		Why: "A joiner does not answer during its SST. A pod that needs one is killed halfway, starts over and occupies a donor, for ever.",
 		Do:  []string{raiseProbe(first, sst), "Do it while all pods are healthy: the change restarts them, one after the other."},
@@ -104,7 +104,7 @@ func probeTooShort(v *rule.View) []model.Finding {
 }
 
 func probeEvidence(n *model.Node) model.Evidence {
-	return rule.Reported(n, string(n.Pod.Probe)+" probe", "kills a server that does not answer after "+phrase.Span(n.Pod.ProbeLimit))
+	return rule.Reported(n, string(n.Pod.Probe)+" probe", "kills a server that does not answer after "+humanize.Span(n.Pod.ProbeLimit))
 }
 
 // raiseProbe names the setting and a value. A limit that is too long costs little, so it is at least an hour.
@@ -123,7 +123,7 @@ func raiseProbe(n *model.Node, sst sstEstimate) string {
 	default:
 		setting += " in a startupProbe of the StatefulSet"
 	}
-	return "Allow an SST " + phrase.Count(hours, "hour") + ": set " + setting + "."
+	return "Allow an SST " + humanize.Count(hours, "hour") + ": set " + setting + "."
 }
 
 // memoryNeed is what a server can come to use with its settings. Its pool is zero if they are unknown.
@@ -151,14 +151,14 @@ func memoryCure(limit model.Num, need memoryNeed) string {
 	case !limit.Known:
 		return "It has no memory limit, so its Kubernetes node ran out: request as much memory for it as it uses."
 	case need.pool == 0:
-		return "Raise its memory limit of " + phrase.Bytes(limit.V) + ", or keep innodb_buffer_pool_size below two thirds of it."
+		return "Raise its memory limit of " + humanize.Bytes(limit.V) + ", or keep innodb_buffer_pool_size below two thirds of it."
 	case need.total > limit.V:
 		return fmt.Sprintf("Raise its memory limit from %s to at least %s, or lower innodb_buffer_pool_size (%s) or max_connections.",
-			phrase.Bytes(limit.V), phrase.Bytes(need.total), phrase.Bytes(need.pool))
+			humanize.Bytes(limit.V), humanize.Bytes(need.total), humanize.Bytes(need.pool))
 	}
 	return fmt.Sprintf(
 		"Its settings need about %s of its limit of %s: look for large transactions, sorts and temporary tables, or raise it.",
-		phrase.Bytes(need.total), phrase.Bytes(limit.V))
+		humanize.Bytes(need.total), humanize.Bytes(limit.V))
 }
 
 // podCure returns the cure with the pod's own figures.
@@ -187,9 +187,9 @@ func podMeaning(n *model.Node, o *model.Outage) string {
 	case o.Cause == model.CausePodRefused && p.Holders != "":
 		return "it gets no new pod, because a finished backup's pod holds its old volume claim"
 	case o.Cause == model.CauseOOM && p.MemoryLimit.Known:
-		return "it was OOM-killed at its limit of " + phrase.Bytes(p.MemoryLimit.V)
+		return "it was OOM-killed at its limit of " + humanize.Bytes(p.MemoryLimit.V)
 	case o.Cause == model.CauseProbeSST && p.LastEnd != nil && p.LastEnd.KilledBefore.IsZero():
-		return fmt.Sprintf("its %s probe killed it during its state transfer, after %s", o.Probe, phrase.Span(p.LastEnd.Lived()))
+		return fmt.Sprintf("its %s probe killed it during its state transfer, after %s", o.Probe, humanize.Span(p.LastEnd.Lived()))
 	}
 	return o.Meaning
 }
@@ -201,7 +201,7 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 		return nil
 	}
 	rows = append(rows, rule.Reported(n, "restarts", fmt.Sprintf("%d; the last container ended %s ago, after %s",
-		p.Restarts, phrase.Span(max(v.At.Sub(p.LastEnd.At), 0)), phrase.Span(p.LastEnd.Lived()))))
+		p.Restarts, humanize.Span(max(v.At.Sub(p.LastEnd.At), 0)), humanize.Span(p.LastEnd.Lived()))))
 	switch {
 	case o.Probe != "" && !p.LastEnd.KilledBefore.IsZero():
 		rows = append(rows, rule.Reported(n, "the one before", "killed by its startup probe, says an event of the pod"))
@@ -219,7 +219,7 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 	if need := needOf(v, n); o.Cause == model.CauseOOM && need.pool > 0 {
 		rows = append(rows, rule.Reported(n, "memory that it can need", fmt.Sprintf(
 			"%s: a buffer pool of %s and a tenth more, %s for max_connections at 3 MiB each, 512 MiB for the rest",
-			phrase.Bytes(need.total), phrase.Bytes(need.pool), phrase.Bytes(need.connections))))
+			humanize.Bytes(need.total), humanize.Bytes(need.pool), humanize.Bytes(need.connections))))
 	}
 	return rows
 }

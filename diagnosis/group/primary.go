@@ -8,13 +8,13 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // primaryRules are about nodes without a Primary Component.
@@ -95,7 +95,7 @@ func findNotJoined(v *rule.View) []model.Finding {
 	names := v.JoinNames(young)
 	return []model.Finding{{
 		Nodes: young, Evidence: statusEvidence(v, young),
-		Title: names + phrase.Agree(len(young), " has", " have") + " just started and " + phrase.Agree(len(young), "is", "are") + " not in the Primary Component yet",
+		Title: names + humanize.Agree(len(young), " has", " have") + " just started and " + humanize.Agree(len(young), "is", "are") + " not in the Primary Component yet",
 		Why:   "A starting server refuses queries until it has joined the group. If that takes long, it cannot reach the others.",
 		Do: []string{
 			"Wait a minute: a state transfer may be under way.",
@@ -110,13 +110,13 @@ func findPartition(v *rule.View) []model.Finding {
 		return nil
 	}
 	inside := lookup.PrimaryIDs(v.Snapshot)
-	names, rest := phrase.Some(v.SortedNames(cut)), v.JoinNames(inside)
+	names, rest := humanize.Some(v.SortedNames(cut)), v.JoinNames(inside)
 	if len(inside) > readableNames {
-		rest = "the other " + phrase.Count(len(inside), "node")
+		rest = "the other " + humanize.Count(len(inside), "node")
 	}
 	f := model.Finding{
 		Nodes: cut, Evidence: statusEvidence(v, cut),
-		Title: fmt.Sprintf("PARTITION: %s %s cut off from %s and %s all queries", names, phrase.Agree(len(cut), "is", "are"), rest, phrase.Agree(len(cut), "refuses", "refuse")),
+		Title: fmt.Sprintf("PARTITION: %s %s cut off from %s and %s all queries", names, humanize.Agree(len(cut), "is", "are"), rest, humanize.Agree(len(cut), "refuses", "refuse")),
 		Why:   names + " lost the majority: clients there get error 1047 until the partition heals. The Primary Component is now " + rest + ".",
 		Do: []string{
 			"Send clients to " + rest + " only.",
@@ -137,9 +137,9 @@ func findNoPrimary(v *rule.View) []model.Finding {
 	if len(cut) == 0 || v.Discovering() || v.AnyPrimary() || len(possibleMembers(v)) > 0 || joining(v) {
 		return nil
 	}
-	who := v.JoinNames(cut) + phrase.Agree(len(cut), " is", " are")
+	who := v.JoinNames(cut) + humanize.Agree(len(cut), " is", " are")
 	if len(cut) > readableNames {
-		who = "all " + phrase.Count(len(cut), "node") + " are"
+		who = "all " + humanize.Count(len(cut), "node") + " are"
 	}
 	f := model.Finding{
 		Nodes: cut, Evidence: statusEvidence(v, cut),
@@ -160,7 +160,7 @@ func findNoPrimary(v *rule.View) []model.Finding {
 		if len(best) == len(cut) && len(cut) > 1 {
 			f.Title += ", at the same seqno"
 		} else {
-			f.Title += "; " + v.JoinNames(best) + phrase.Agree(len(best), " is", " are") + " the most advanced"
+			f.Title += "; " + v.JoinNames(best) + humanize.Agree(len(best), " is", " are") + " the most advanced"
 		}
 		f.Nodes = moveToFront(best[0], cut)
 		first := v.NodesOf(best)[0]
@@ -192,19 +192,19 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 	f := model.Finding{
 		Nodes: slices.Concat(cut, away), Evidence: append(statusEvidence(v, cut), connectionEvidence(v, away)...),
 		Title: fmt.Sprintf("%s %s all queries; %s cannot be reached, and may still be Primary",
-			names, phrase.Agree(len(cut), "refuses", "refuse"), gone),
+			names, humanize.Agree(len(cut), "refuses", "refuse"), gone),
 		Why: "The nodes that answer have lost the majority. The others may have crashed, hung, or still be the Primary Component " +
 			"behind a broken network; from here there is no way to know. Unreachable does not mean dead.",
 		Do: []string{
-			"Find out on their hosts whether " + gone + phrase.Agree(len(away), " runs", " run") + ", and whether an arbitrator does. Check from another network too.",
+			"Find out on their hosts whether " + gone + humanize.Agree(len(away), " runs", " run") + ", and whether an arbitrator does. Check from another network too.",
 			"Restore the network or start whatever is stopped; do not bootstrap anything.",
 			useRecovery,
 		},
 		Rivals: whySilent(v, v.NodesOf(away)...),
 	}
 	if !slices.ContainsFunc(v.NodesOf(away), func(n *model.Node) bool { return !judge.Stopped(v.Snapshot, n) }) {
-		f.Title = fmt.Sprintf("%s %s all queries; %s %s down", names, phrase.Agree(len(cut), "refuses", "refuse"),
-			gone, phrase.Agree(len(away), "is", "are"))
+		f.Title = fmt.Sprintf("%s %s all queries; %s %s down", names, humanize.Agree(len(cut), "refuses", "refuse"),
+			gone, humanize.Agree(len(away), "is", "are"))
 		f.Why = "The nodes that answer have lost the majority. The hosts of the others show no server."
 		f.Do, f.Rivals = []string{useRecovery}, nil
 	}
@@ -278,18 +278,18 @@ func everyNode(v *rule.View, is func(*model.Snapshot, *model.Node) bool) bool {
 func nobodyTitle(v *rule.View) string {
 	count, who := len(v.Nodes), v.JoinNames(rule.IDs(v.Nodes))
 	if count > 2 {
-		who = "All " + phrase.Count(count, "node")
+		who = "All " + humanize.Count(count, "node")
 	}
 	switch {
 	case everyNode(v, judge.Stopped):
-		return who + phrase.Agree(count, " is down", " are down")
+		return who + humanize.Agree(count, " is down", " are down")
 	case everyNode(v, judge.CalledDown):
-		return who + phrase.Agree(count, " seems to be down (port closed)", " seem to be down (ports closed)")
+		return who + humanize.Agree(count, " seems to be down (port closed)", " seem to be down (ports closed)")
 	}
 	waiting := lookup.Where(v.Nodes, func(n *model.Node) bool { return runsUnready(v.OutageOf(n.ID)) })
 	if len(waiting) > 0 {
 		return "No node answers; " + v.JoinNames(rule.IDs(waiting)) +
-			phrase.Agree(len(waiting), " runs, but has", " run, but have") + " not joined a cluster"
+			humanize.Agree(len(waiting), " runs, but has", " run, but have") + " not joined a cluster"
 	}
 	return "No node can be reached; " + judge.Absence(v.Snapshot, v.Nodes)
 }
@@ -308,7 +308,7 @@ func statusEvidence(v *rule.View, ids []string) []model.Evidence {
 			rule.Reported(n, "wsrep_cluster_conf_id", rule.ConfID(s.ConfID)),
 			rule.Reported(n, "wsrep_incoming_addresses", s.IncomingAddrs))
 		if last := model.Seqno(s.LastCommitted); last.Known {
-			out = append(out, rule.Reported(n, "wsrep_last_committed", phrase.Int(last.V)))
+			out = append(out, rule.Reported(n, "wsrep_last_committed", humanize.Int(last.V)))
 		}
 	}
 	return out
@@ -329,7 +329,7 @@ func connectionText(n *model.Node, v *rule.View) string {
 		text = cmp.Or(mark.Message(strings.TrimSpace(n.Failure.Text)), string(n.Failure.Kind))
 	}
 	if lasted := v.At.Sub(n.Since); !n.Since.IsZero() && lasted > 0 {
-		text += ", for " + phrase.Span(lasted)
+		text += ", for " + humanize.Span(lasted)
 	}
 	return text
 }

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // survivorRules rank above memberRules: a last survivor matters more than each missing node.
@@ -71,14 +71,14 @@ func withQuorum(look func(*rule.View, *model.Component) *model.Finding) func(*ru
 }
 
 func weightEvidence(q *model.Quorum) []model.Evidence {
-	total := phrase.Int(q.Total)
+	total := humanize.Int(q.Total)
 	if q.Assumed {
 		total += ", assuming 1 where pc.weight could not be read"
 	}
 	out := make([]model.Evidence, 0, 1+len(q.Votes))
 	out = append(out, model.Evidence{Variable: "weight of the component", Value: total})
 	for i := range q.Votes {
-		out = append(out, model.Evidence{Node: q.Votes[i].Name, Variable: "pc.weight", Value: phrase.Int(q.Votes[i].Weight)})
+		out = append(out, model.Evidence{Node: q.Votes[i].Name, Variable: "pc.weight", Value: humanize.Int(q.Votes[i].Weight)})
 	}
 	return out
 }
@@ -114,7 +114,7 @@ func lastSurvivor(v *rule.View, c *model.Component) *model.Finding {
 			"if a silent node is still running somewhere as a separate cluster, it cannot be seen from here.",
 		Do: []string{
 			"Do not stop or restart " + name + ".",
-			"Check on their hosts what " + v.JoinNames(gone) + phrase.Agree(len(gone), " is", " are") + " doing.",
+			"Check on their hosts what " + v.JoinNames(gone) + humanize.Agree(len(gone), " is", " are") + " doing.",
 			startByRecovery(v, v.Node(c.Nodes[0])),
 		},
 	}
@@ -159,14 +159,14 @@ func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 		}
 	}
 	f := &model.Finding{
-		Title:    "The crash of " + phrase.Or(fatal) + " would stop all writes",
+		Title:    "The crash of " + humanize.Or(fatal) + " would stop all writes",
 		Evidence: []model.Evidence{{Variable: "crashes survived", Value: "0"}},
 		Why: "The rest would not have more than half of the weight, so it could not tell a crash from a network partition and would refuse all queries. " +
 			"A clean stop is different: the others keep working.",
 		Do: []string{"Add a member at a separate site, a node or an arbitrator (garbd), so that the total weight is odd and no member has half of it."},
 	}
 	if len(fatal) < len(q.Votes) {
-		f.Do = []string{"Lower pc.weight of " + phrase.Or(fatal) + ", or raise that of the others, so that no member has half of the weight."}
+		f.Do = []string{"Lower pc.weight of " + humanize.Or(fatal) + ", or raise that of the others, so that no member has half of the weight."}
 	}
 	away := v.NodesWhere(func(n *model.Node) bool { return judge.IsAway(n) && !reachesOtherNode(n) && !n.Defunct() })
 	away = append(away, cutOff(v)...)
@@ -213,7 +213,7 @@ func siteLoss(v *rule.View, c *model.Component) *model.Finding {
 		f := &model.Finding{
 			Title: fmt.Sprintf("The loss of segment %d (%s) would stop writes at all other sites", site.Segment, v.JoinNames(site.Nodes)),
 			Evidence: []model.Evidence{{
-				Variable: "weight of segment " + phrase.Int(site.Segment),
+				Variable: "weight of segment " + humanize.Int(site.Segment),
 				Value:    fmt.Sprintf("%d of %d", site.Weight, c.Quorum.Total),
 			}},
 			Why: "The other sites together have no more than half of the weight. If this site is lost or cut off, they refuse all queries.",

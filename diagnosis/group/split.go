@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // splitRules cover several simultaneous Primary Components; compare decides which of the three applies.
@@ -176,7 +176,7 @@ func sidesAtWork(sides []side) string {
 	if slices.ContainsFunc(sides, func(s side) bool { return !slices.ContainsFunc(s.nodes, open) }) {
 		does = " run"
 	}
-	return joinSides(sides) + phrase.Agree(len(sides)-1, " both", " all") + does
+	return joinSides(sides) + humanize.Agree(len(sides)-1, " both", " all") + does
 }
 
 func findSplitBrain(v *rule.View) []model.Finding {
@@ -190,7 +190,7 @@ func findSplitBrain(v *rule.View) []model.Finding {
 		why += " The sides share one state UUID, so a node of the wrong side that restarts may get IST and report Synced with different rows."
 	}
 	return []model.Finding{{
-		Title: "SPLIT BRAIN: " + sidesAtWork(sides) + " as " + phrase.Cardinal(len(sides)) + " separate clusters",
+		Title: "SPLIT BRAIN: " + sidesAtWork(sides) + " as " + humanize.Cardinal(len(sides)) + " separate clusters",
 		Why:   why, Evidence: sideEvidence(sides), Nodes: sideNodes(sides),
 		Advice: []step.Step{
 			{Text: keptAdvice(v) + "Choose the side to keep: the one whose writes you cannot lose. " +
@@ -222,7 +222,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 			rest = append(rest, rule.NodeNames(sides[i].nodes)...)
 		}
 	}
-	others := phrase.Some(rest)
+	others := humanize.Some(rest)
 	evidence := sideEvidence(sides)
 	if address := n.Setting("wsrep_cluster_address"); address != "" {
 		evidence = append([]model.Evidence{rule.Reported(n, "wsrep_cluster_address", address)}, evidence...)
@@ -255,7 +255,7 @@ func findTwoClusters(v *rule.View) []model.Finding {
 		return nil
 	}
 	return []model.Finding{{
-		Title:    "Not one cluster: " + joinSides(sides) + " belong to " + phrase.Cardinal(len(sides)) + " different clusters",
+		Title:    "Not one cluster: " + joinSides(sides) + " belong to " + humanize.Cardinal(len(sides)) + " different clusters",
 		Evidence: sideEvidence(sides), Nodes: sideNodes(sides),
 		Why: "The nodes have different cluster names or histories and do not list each other, so they were probably never one cluster. " +
 			"While they are watched as one, everything shown here for the whole cluster is wrong.",
@@ -315,7 +315,7 @@ func sideEvidence(sides []side) []model.Evidence {
 			out = append(out, rule.Reported(n, "wsrep_cluster_name", name))
 		}
 		if last := model.Seqno(n.Status().LastCommitted); last.Known {
-			out = append(out, rule.Reported(n, "wsrep_last_committed", phrase.Int(last.V)))
+			out = append(out, rule.Reported(n, "wsrep_last_committed", humanize.Int(last.V)))
 		}
 		if writes := s.writes(); writes.Known {
 			out = append(out, model.Evidence{Node: strings.Join(rule.NodeNames(s.nodes), ", "), Variable: "writes per second", Value: fmt.Sprintf("%.1f", writes.V)})

@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // unsteadyRules rank above those about one moment of such a member, so that the verdict holds still.
@@ -31,7 +31,7 @@ func findUnsteady(v *rule.View) []model.Finding {
 	evidence := []model.Evidence{rule.Reported(n, "was the only node to answer late", "during each of these stalls")}
 	if drops := len(stalls.Drops(v, n)); drops > 0 {
 		title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
-		often := phrase.Count(drops, "time") + ", without a restart"
+		often := humanize.Count(drops, "time") + ", without a restart"
 		evidence = []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", often)}
 	}
 	f := model.Finding{
@@ -49,7 +49,7 @@ func findUnsteady(v *rule.View) []model.Finding {
 	if n.LastWrite.After(times[0]) {
 		stop += " Its own clients must then use another node."
 	}
-	f.Title, f.Action = fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))), clue.Evict
+	f.Title, f.Action = fmt.Sprintf(title, n.Name, len(times), humanize.Span(v.At.Sub(times[0]))), clue.Evict
 	f.Why = "It answers both galeratop and the group only now and then, and every commit waits for every member."
 	f.Advice = []step.Step{
 		step.Cure(model.EffectStop, stop, n.ID), {Text: "Look at its host before it rejoins: " + host},

@@ -6,11 +6,11 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // plainRules cover servers that run without Galera next to a group. A member with wsrep off must not take writes,
@@ -107,7 +107,7 @@ func noMember(v *rule.View, n *model.Node) *model.Finding {
 	const leave = "If it is a replica, leave it as it is: wsrep_on, grastate.dat and an SST are for members, and would stop its replication and overwrite its data."
 	switch replicates {
 	case model.On:
-		f.Title = n.Name + " replicates from " + rule.OrNone(phrase.And(v.SourceNames(n))) + ", but also has a cluster address: a replica, or a member with Galera off"
+		f.Title = n.Name + " replicates from " + rule.OrNone(humanize.And(v.SourceNames(n))) + ", but also has a cluster address: a replica, or a member with Galera off"
 		f.Why = "Both look like this. A replica receives the cluster's writes; a member without Galera accepts writes that reach no other node."
 		f.Do = []string{leave, "Then remove wsrep_cluster_address from its option file, so that nobody turns it into a member by mistake.", "If it should be a member, send it no writes and find out who turned Galera off."}
 	case model.Unknown:
@@ -134,7 +134,7 @@ func replicaStatusSQL(n *model.Node) string {
 // cluster address proves nothing on a replica, which may share the members' option file.
 func membershipEvidence(v *rule.View, n *model.Node) (out []model.Evidence, isMember bool) {
 	if served := v.Past.Node(n.ID).LastPrimary; !served.IsZero() {
-		out = append(out, rule.Reported(n, "was a member", phrase.Span(v.At.Sub(served))+" ago"))
+		out = append(out, rule.Reported(n, "was a member", humanize.Span(v.At.Sub(served))+" ago"))
 		isMember = true
 	}
 	if address := strings.TrimSpace(n.Setting("wsrep_cluster_address")); address != "" {

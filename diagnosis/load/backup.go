@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/clue/job"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -190,7 +190,7 @@ const whyBackupsPause = "While a backup holds its last lock, usually for seconds
 func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duration) model.Finding {
 	f := model.Finding{
 		About: n.ID, Nodes: []string{n.ID}, Since: began, Timed: true, Why: whyBackupsPause,
-		Title:    "A backup has run on " + n.Name + " for at least " + phrase.Span(max(age, time.Second)),
+		Title:    "A backup has run on " + n.Name + " for at least " + humanize.Span(max(age, time.Second)),
 		Do:       []string{"Let it finish. Do not restart " + n.Name + " or change a schema until then."},
 		Evidence: []model.Evidence{rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String())},
 	}
@@ -204,7 +204,7 @@ func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duratio
 	case b.hurts:
 		f.Title += "; clients wait for its lock"
 	case b.holds:
-		f.Title += "; the node has applied nothing for " + phrase.Span(max(b.held, time.Second))
+		f.Title += "; the node has applied nothing for " + humanize.Span(max(b.held, time.Second))
 	}
 	if n.Synced() && !b.holds { // the verdict has nothing to explain
 		f.Kind = model.KindStanding

@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var fullPoolRule = rule.Rule{
@@ -83,7 +83,7 @@ func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Bac
 		Why:   "They wait in the balancer until they time out, and the servers see nothing of that.",
 		Do:    []string{"If the connections are all needed and the node has room, raise the limit in the balancer."},
 	}
-	waiting := fmt.Sprintf("%s, for up to %s", phrase.Count(q.Waiting, "client"), q.Wait.Round(100*time.Millisecond))
+	waiting := fmt.Sprintf("%s, for up to %s", humanize.Count(q.Waiting, "client"), q.Wait.Round(100*time.Millisecond))
 	if q.Frontend {
 		f.Title = fmt.Sprintf("%s takes no new clients: all %d sessions of %s are in use", b.Name, q.Limit, q.Pool)
 		waiting = "an unknown number, in the kernel"
@@ -124,7 +124,7 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue
 		}
 		return
 	case many(running.Count):
-		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", phrase.Int(int64(running.Count))))
+		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", humanize.Int(int64(running.Count))))
 		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
 		occupants = fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
 	case running.Count > 0: // at this moment, it may be any statement

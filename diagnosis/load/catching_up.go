@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -46,7 +46,7 @@ func describeBacklog(v *rule.View, n *model.Node, f *model.Finding) {
 		return
 	}
 	behind := head.Status().LastCommitted.V - own.V
-	f.Title = n.Name + " is catching up and refuses queries: " + phrase.Count(int(behind), "write-set") + " behind"
+	f.Title = n.Name + " is catching up and refuses queries: " + humanize.Count(int(behind), "write-set") + " behind"
 	f.Evidence = append(f.Evidence,
 		rule.Reported(n, "wsrep_last_committed", own.Text()),
 		rule.Reported(head, "wsrep_last_committed", head.Status().LastCommitted.Text()))
@@ -60,7 +60,7 @@ func describeBacklog(v *rule.View, n *model.Node, f *model.Finding) {
 	rates := fmt.Sprintf("%.1f write-sets a second, while the group writes %.1f", applied.V, written.V)
 	f.Evidence = append(f.Evidence, rule.Reported(n, "applied", rates))
 	if gain := applied.V - written.V; gain > 0 {
-		f.Title += ", about " + phrase.Roughly(time.Duration(float64(behind)/gain+1)*time.Second) + " to go"
+		f.Title += ", about " + humanize.Roughly(time.Duration(float64(behind)/gain+1)*time.Second) + " to go"
 		return
 	}
 	f.Title += " and not gaining"

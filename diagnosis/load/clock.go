@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -44,7 +44,7 @@ func clockSkew(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		Level: level, Nodes: []string{first.ID, last.ID}, Evidence: proof,
-		Title: fmt.Sprintf("The clocks of %s and %s differ by %s", first.Name, last.Name, phrase.Span(most-least)),
+		Title: fmt.Sprintf("The clocks of %s and %s differ by %s", first.Name, last.Name, humanize.Span(most-least)),
 		Why: "NOW() is evaluated on the node that runs the statement, so timestamps in the data depend on the node, " +
 			"and the nodes' error logs do not line up.",
 		Do: []string{

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -57,7 +57,7 @@ func conflicts(v *rule.View) []model.Finding {
 		return []model.Finding{withSchemaChanges(v, f, losses{lost, part, changes}, len(writers))}
 	}
 	f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail because nodes write the same rows",
-		nodeList(v, f.Nodes), lost, phrase.Percent(part))
+		nodeList(v, f.Nodes), lost, humanize.Percent(part))
 	f.Why = "Two nodes change the same rows at the same time; one of the two transactions is rolled back and its client gets " +
 		"a deadlock error. Applications that do not retry lose data."
 	tables := ""
@@ -128,15 +128,15 @@ func withSchemaChanges(v *rule.View, f model.Finding, l losses, writers int) mod
 	}
 	changes = cmp.Or(l.changes, changes)
 	f.Cause = model.CauseSchemaChange
-	f.Title = fmt.Sprintf("Schema changes abort %.0f transactions a second (%s) on %s", lost, phrase.Percent(part), nodeList(v, f.Nodes))
+	f.Title = fmt.Sprintf("Schema changes abort %.0f transactions a second (%s) on %s", lost, humanize.Percent(part), nodeList(v, f.Nodes))
 	f.Why = "Each TRUNCATE, RENAME, CREATE, ALTER or DROP rolls back the open transactions that use its table, " +
 		"even with IF NOT EXISTS. Their clients get a deadlock error. Applications that do not retry lose data."
 	f.Do = []string{"Find the code that changes the schema while it serves requests. Use DELETE for TRUNCATE, and create tables only once."}
-	seen := fmt.Sprintf("%.1f a second; rows are committed on %s", changes, phrase.Count(writers, "node"))
+	seen := fmt.Sprintf("%.1f a second; rows are committed on %s", changes, humanize.Count(writers, "node"))
 	f.Evidence = append(f.Evidence, rule.Fact("", "schema changes", seen))
 	if unread || changes == 0 || writers > 1 {
 		f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail",
-			nodeList(v, f.Nodes), lost, phrase.Percent(part))
+			nodeList(v, f.Nodes), lost, humanize.Percent(part))
 		if changes > 0 {
 			f.Title += fmt.Sprintf(", perhaps because of %.1f schema changes a second", changes)
 		}

@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -157,13 +157,13 @@ const outsideOrder = "It runs outside the total order (wsrep_OSU_method=RSU): it
 
 // ddlRuns completes the finding about a schema change that runs rather than waits.
 func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
-	f.Title = fmt.Sprintf("A schema change blocks %s on %s", phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
+	f.Title = fmt.Sprintf("A schema change blocks %s on %s", humanize.Count(waiting, "thread"), humanize.Count(nodes, "node"))
 	if change := runningRoot(v); change != nil {
 		if change.Holds > 0 {
 			waiting, nodes = change.Holds, len(nodesBehind(change, map[*model.Node]bool{}))
 		}
 		f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", change.ID, change.Node.Name,
-			phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
+			humanize.Count(waiting, "thread"), humanize.Count(nodes, "node"))
 		if threads.RunsRSU(change.Node) {
 			f.Why = outsideOrder
 		}

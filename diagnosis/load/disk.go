@@ -7,9 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // fullest returns the node's fullest file system if it is full enough to explain a wait, or nil.
@@ -50,7 +50,7 @@ func freeSpace(n *model.Node) []model.Evidence {
 	}
 	var out []model.Evidence
 	for _, row := range d.Rows {
-		out = append(out, rule.Reported(n, "free space", fmt.Sprintf("%s of %s on %s, for %s", phrase.Bytes(row.Available), phrase.Bytes(row.Total), row.Path, row.Holds)))
+		out = append(out, rule.Reported(n, "free space", fmt.Sprintf("%s of %s on %s, for %s", humanize.Bytes(row.Available), humanize.Bytes(row.Total), row.Path, row.Holds)))
 	}
 	return out
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -113,11 +113,11 @@ func pauseCause(v *rule.View) *model.Finding {
 
 func pausedEvidence(v *rule.View) []model.Evidence {
 	const name = "paused share, from wsrep_flow_control_paused_ns"
-	return []model.Evidence{rule.Fact("", name, phrase.Percent(v.Flow.Paused.V))}
+	return []model.Evidence{rule.Fact("", name, humanize.Percent(v.Flow.Paused.V))}
 }
 
 func pausedTitle(share float64) string {
-	return "Writes are paused " + phrase.Percent(share) + " of the time"
+	return "Writes are paused " + humanize.Percent(share) + " of the time"
 }
 
 // Reason describes why the node lags.
@@ -142,15 +142,15 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 	case model.BecauseUnknown:
 		return fmt.Sprintf("%s holds them up, cause not known yet (%s)", n.Name, queue)
 	case model.BecauseStuck:
-		return fmt.Sprintf("%s has applied nothing for %s (%s)", n.Name, phrase.Span(f.Trend.Frozen), queue)
+		return fmt.Sprintf("%s has applied nothing for %s (%s)", n.Name, humanize.Span(f.Trend.Frozen), queue)
 	case model.BecauseHuge:
-		return fmt.Sprintf("%s has been busy with one write-set for %s (%s)", n.Name, phrase.Span(f.Trend.Frozen), queue)
+		return fmt.Sprintf("%s has been busy with one write-set for %s (%s)", n.Name, humanize.Span(f.Trend.Frozen), queue)
 	}
 	if f.Queue == model.N(0) && f.Because == "" { // the share of paused time looks back
 		return n.Name + " was behind, and has just caught up"
 	}
 	if f.Appliers.Known {
-		queue += ", " + phrase.Count(int(f.Appliers.V), "applier")
+		queue += ", " + humanize.Count(int(f.Appliers.V), "applier")
 	}
 	if f.Because != "" {
 		return fmt.Sprintf("%s cannot apply fast enough, and %s (%s)", n.Name, f.Because, queue)

@@ -8,11 +8,11 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/holdup"
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -124,7 +124,7 @@ func findHoldups(v *rule.View) []model.Finding {
 	f.Title = fmt.Sprintf("Writes on %s stalled for at least %.1fs", v.JoinNames(f.Nodes), longest.Seconds())
 	if len(m.Stalls) > 1 {
 		f.Title = fmt.Sprintf("Writes on %s stalled %d times in %s, for up to %.1fs",
-			v.JoinNames(f.Nodes), len(m.Stalls), phrase.Span(v.At.Sub(first.From)), longest.Seconds())
+			v.JoinNames(f.Nodes), len(m.Stalls), humanize.Span(v.At.Sub(first.From)), longest.Seconds())
 	}
 	if len(m.Stalls) > 1 && v.At.Sub(last.To) < holdupsOver {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
@@ -135,7 +135,7 @@ func findHoldups(v *rule.View) []model.Finding {
 		mark.Statement(model.Printable(p.Query, 60))
 	for _, s := range slices.Backward(m.Stalls[max(len(m.Stalls)-3, 0):]) {
 		text := fmt.Sprintf("%s ago, for %.1fs, beside %s",
-			phrase.Span(max(v.At.Sub(s.To), time.Second)), s.To.Sub(s.From).Seconds(), rule.DraftThread(&s.Work.Thread))
+			humanize.Span(max(v.At.Sub(s.To), time.Second)), s.To.Sub(s.From).Seconds(), rule.DraftThread(&s.Work.Thread))
 		f.Evidence = append(f.Evidence, rule.Fact("", "a writer waited", text))
 	}
 	return []model.Finding{f}

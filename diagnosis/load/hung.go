@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -66,7 +66,7 @@ func certificationHung(v *rule.View) []model.Finding {
 		out = append(out, unlessDisk(n, model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Action: rule.Drain(n),
 			Title: fmt.Sprintf("%s hangs: %s wait for certification and its seqno is stuck", n.Name,
-				phrase.Count(waiting, "writer")),
+				humanize.Count(waiting, "writer")),
 			Why: "The node neither certifies nor applies, though it reports Synced. It will not recover on its own, " +
 				"and its clients wait without an error.",
 			Advice: []step.Step{
@@ -78,7 +78,7 @@ func certificationHung(v *rule.View) []model.Finding {
 			},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_last_committed",
-					n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
+					n.Status().LastCommitted.Text()+" for "+humanize.Span(stuckFor(v.Past.Node(n.ID).Queue))),
 				rule.Reported(n, "longest wait", rule.DraftThread(longest)),
 			},
 		}))
@@ -117,7 +117,7 @@ func zombies(v *rule.View) []model.Finding {
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID, head.ID}, Action: rule.Drain(n),
 			Title: fmt.Sprintf("%s says Synced but has applied nothing for %s: it lacks %d write-sets", n.Name,
-				phrase.Span(stuckFor(past)), missed),
+				humanize.Span(stuckFor(past)), missed),
 			Why: "Its readers see stale data and its writers fail, while load balancers consider it healthy.",
 			Advice: []step.Step{
 				{Text: v.TakeOut(n) + "."},
@@ -125,7 +125,7 @@ func zombies(v *rule.View) []model.Finding {
 					"Read its error log, then restart only this node while the others keep quorum without it.", n.ID),
 			},
 			Evidence: []model.Evidence{
-				rule.Reported(n, "wsrep_last_committed", st.LastCommitted.Text()+" for "+phrase.Span(stuckFor(past))),
+				rule.Reported(n, "wsrep_last_committed", st.LastCommitted.Text()+" for "+humanize.Span(stuckFor(past))),
 				rule.Reported(head, "wsrep_last_committed", head.Status().LastCommitted.Text()),
 				rule.Reported(n, "wsrep_local_recv_queue", st.RecvQueue.Text()),
 			},

@@ -10,10 +10,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // idleList is the connections of a node or of a balancer's pool, which one account fills with idle ones.
@@ -63,7 +63,7 @@ func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (at
 	f.Blame.IdleFor = unusedAfter("", rule.IdleWatch)
 	const text = "It is not known yet whether the idle connections of %s are a leak or a pool at work. " +
 		"The console offers to close those that stay unused for %s while it watches."
-	first := step.Harmless(fmt.Sprintf(text, mark.User(list.user), phrase.Span(f.Blame.IdleFor)))
+	first := step.Harmless(fmt.Sprintf(text, mark.User(list.user), humanize.Span(f.Blame.IdleFor)))
 	step.Set(f, append(first, step.Of(f)...))
 	return false
 }

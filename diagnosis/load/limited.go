@@ -5,9 +5,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var limitedRule = rule.Rule{
@@ -26,7 +26,7 @@ func findLimitedAccounts(v *rule.View) []model.Finding {
 	first := n.Found.Limited[0]
 	f := model.Finding{
 		Nodes: []string{n.ID}, Since: first.Since, Action: clue.LiftLimit, Blame: clue.Blame{User: first.User},
-		Title: "galeratop has limited " + mark.User(first.User) + " to " + phrase.Count(int(first.Limit), "connection") +
+		Title: "galeratop has limited " + mark.User(first.User) + " to " + humanize.Count(int(first.Limit), "connection") +
 			" on each node",
 		Why: "Its further clients get error 1226. The limit stays until it is lifted, also across restarts.",
 		Do:  []string{"Fix the statement or the leak first, or the overload comes back. Then lift the limit."},

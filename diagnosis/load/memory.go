@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Thresholds for memory. A large host is meant to be nearly full, so what is left must be little in bytes too.
@@ -101,7 +101,7 @@ func memoryOf(n *model.Node, past *rule.Memory) *model.Finding {
 	if !ends && left >= min(leftNotice*limit, bytesNotice) {
 		return nil
 	}
-	amount := phrase.Bytes(host.MemoryLeft.V) + " of " + phrase.Bytes(host.MemoryLimit.V)
+	amount := humanize.Bytes(host.MemoryLeft.V) + " of " + humanize.Bytes(host.MemoryLimit.V)
 	closeSome := "Sort the query list of " + n.Name + " by memory, and close connections that are not needed: " +
 		"each has buffers of its own."
 	f := &model.Finding{
@@ -133,9 +133,9 @@ func (g growth) byOthers() bool { return g.own.Known && g.own.V < g.all/2 }
 
 // describe says whose memory grows. Other programs come and go, so their growth foretells no end.
 func (g growth) describe(f *model.Finding, n *model.Node, lasts time.Duration, amount string) {
-	aMinute := func(rate float64) string { return phrase.Bytes(int64(rate*60)) + " a minute" }
+	aMinute := func(rate float64) string { return humanize.Bytes(int64(rate*60)) + " a minute" }
 	f.Evidence = append(f.Evidence, rule.Reported(n, "growth", fmt.Sprintf("%s over %s, %s in the buffer pool",
-		aMinute(g.all), phrase.Span(g.watched), aMinute(min(g.pool, g.all)))))
+		aMinute(g.all), humanize.Span(g.watched), aMinute(min(g.pool, g.all)))))
 	if g.byOthers() {
 		f.Kind, f.Title = model.KindForecast, "Other programs take more and more memory beside "+n.Name+": "+amount+" left"
 		f.Do = []string{"Find them with top on the host of " + n.Name + ". The server's own memory grows by " + aMinute(g.own.V) + "."}
@@ -160,19 +160,19 @@ func (g growth) describe(f *model.Finding, n *model.Node, lasts time.Duration, a
 
 func roughly(d time.Duration) string {
 	if d >= 2*time.Hour {
-		return phrase.Count(int(math.Round(d.Hours())), "hour")
+		return humanize.Count(int(math.Round(d.Hours())), "hour")
 	}
-	return phrase.Count(max(int(math.Round(d.Minutes())), 1), "minute")
+	return humanize.Count(max(int(math.Round(d.Minutes())), 1), "minute")
 }
 
 func memoryEvidence(n *model.Node, amount string) []model.Evidence {
 	host, usage := n.HostUsage(), n.Usage()
 	out := []model.Evidence{rule.Reported(n, "memory left", amount+", counting caches as free")}
 	if host.Resident.Known {
-		out = append(out, rule.Reported(n, "the server's resident memory", phrase.Bytes(host.Resident.V)))
+		out = append(out, rule.Reported(n, "the server's resident memory", humanize.Bytes(host.Resident.V)))
 	}
 	if usage.PoolBytes.Known && usage.PoolFree.Known {
-		out = append(out, rule.Reported(n, "buffer pool", phrase.Bytes(usage.PoolBytes.V)+", "+phrase.Percent(usage.PoolFree.V)+" of it empty"))
+		out = append(out, rule.Reported(n, "buffer pool", humanize.Bytes(usage.PoolBytes.V)+", "+humanize.Percent(usage.PoolFree.V)+" of it empty"))
 	}
 	return out
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var pileRule = rule.Rule{
@@ -63,7 +63,7 @@ func slowNetwork(v *rule.View) []model.Finding {
 		} else if slow := v.Select(v.Sluggish); len(slow) == 1 {
 			blameSluggish(slow[0], f)
 		} else if busy := v.Select(func(n *model.Node) bool { return mayLackCPU(v, n) }); len(busy) > 0 {
-			names := phrase.Some(rule.NodeNames(busy))
+			names := humanize.Some(rule.NodeNames(busy))
 			f.Cause, f.Title = model.CauseUndecided, f.Title+"; "+names+" may be too busy to answer"
 			f.Do = append([]string{"First rule out the CPU of " + names + ": a busy node delays messages as a bad link does."}, f.Do...)
 		}
@@ -81,7 +81,7 @@ func blameSluggish(n *model.Node, f *model.Finding) {
 	f.Rivals = []model.Rival{rule.LacksCPU(n.Name), link}
 	host := n.HostUsage()
 	if host.CPU.Known {
-		f.Evidence = append(f.Evidence, rule.Reported(n, "CPU of its host", phrase.Percent(host.CPU.V)+" busy"))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "CPU of its host", humanize.Percent(host.CPU.V)+" busy"))
 	}
 	switch {
 	case n.Host == nil:

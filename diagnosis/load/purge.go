@@ -8,9 +8,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -145,7 +145,7 @@ func seconds(s float64) time.Duration { return time.Duration(min(s, 1e8)) * time
 func purgeIsHeld(f *model.Finding, n *model.Node, length int64, t *openTrx) {
 	f.Timed = true
 	f.Title = fmt.Sprintf("Thread %d on %s holds back the purge of %s with a transaction of %s", t.Thread, n.Name, versions(length),
-		phrase.Span(t.Age))
+		humanize.Span(t.Age))
 	f.Evidence = append(f.Evidence, transactionEvidence(n, *t))
 	if t.p != nil {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "thread", rule.DraftThread(t.p)))

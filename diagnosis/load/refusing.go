@@ -10,10 +10,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -58,7 +58,7 @@ func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 	}
 	limit, open := rule.MaxConnections(n), n.Status().ThreadsConnected
 	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit)
-	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", phrase.Int(limit))}
+	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", humanize.Int(limit))}
 	// Where clients wait or work, the finding about that has the cause. So only idle connections count here.
 	f.Blame.Clients = max(blameAccount(v, n, f), 1)
 	if f.Action == "" {

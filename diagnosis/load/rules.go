@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Rules are about transactions, clients and hosts: the worst first.
@@ -215,7 +215,7 @@ func formatByteRate(r model.Real) string {
 	if !r.Known {
 		return "unknown"
 	}
-	return phrase.Bytes(int64(r.V)) + " a second"
+	return humanize.Bytes(int64(r.V)) + " a second"
 }
 
 func slowAnswer(n *model.Node) *model.Finding {

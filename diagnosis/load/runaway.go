@@ -9,11 +9,11 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -123,7 +123,7 @@ func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) 
 	f := &model.Finding{
 		Timed: true, Since: v.At.Add(-oldest.Time),
 		Title: fmt.Sprintf("A statement of %s has run on %s for %s: %s",
-			mark.User(oldest.User), n.Name, phrase.Span(oldest.Time), statement),
+			mark.User(oldest.User), n.Name, humanize.Span(oldest.Time), statement),
 		Why:      "Each copy keeps one core or the disk busy until it ends, even if its client has given up.",
 		Do:       []string{"Unless it is meant to take so long, explain it in Queries: it may lack an index."},
 		Evidence: []model.Evidence{rule.Reported(n, "longest statement", rule.DraftThread(oldest))},
@@ -131,7 +131,7 @@ func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) 
 	if len(copies) == 1 {
 		return f
 	}
-	f.Evidence = append(f.Evidence, rule.Reported(n, "copies", phrase.Int(int64(len(copies)))))
+	f.Evidence = append(f.Evidence, rule.Reported(n, "copies", humanize.Int(int64(len(copies)))))
 	has := lookup.Cores(n)
 	if has == 0 {
 		awaitCores(v, n)
@@ -139,7 +139,7 @@ func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) 
 	if has > 0 && float64(len(copies)) >= has {
 		f.Level, f.Kind, f.Do = model.LevelWarning, model.KindFault, []string{explainAdvice}
 		f.Title = fmt.Sprintf("%d copies of a statement fill the %s of %s, for up to %s: %s",
-			len(copies), coresText(has), n.Name, phrase.Span(oldest.Time), statement)
+			len(copies), coresText(has), n.Name, humanize.Span(oldest.Time), statement)
 		f.Blame.Clients = len(copies)
 		relief.Offer(f, n, form)
 	}

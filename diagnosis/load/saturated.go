@@ -9,16 +9,16 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const titleStatement = 80 // bytes
 
 func coresText(count float64) string {
 	if count == math.Trunc(count) {
-		return phrase.Count(int(count), "core")
+		return humanize.Count(int(count), "core")
 	}
 	return fmt.Sprintf("%.1f cores", count)
 }
@@ -31,12 +31,12 @@ func saturationEvidence(s *stalls.Saturation) []model.Evidence {
 		cores := coresText(s.Cores) + " at most, by the thread_pool_size that the server chose"
 		out = append(out, rule.Reported(n, "cores", cores))
 	} else {
-		text := phrase.Percent(s.Host.CPU.V) + " of " + coresText(s.Cores)
+		text := humanize.Percent(s.Host.CPU.V) + " of " + coresText(s.Cores)
 		if s.Host.ServerCPU.Known {
-			text += ", " + phrase.Percent(s.Host.ServerCPU.V) + " by the server"
+			text += ", " + humanize.Percent(s.Host.ServerCPU.V) + " by the server"
 		}
 		if s.Host.Steal.V >= 0.05 {
-			text += "; " + phrase.Percent(s.Host.Steal.V) + " stolen by the hypervisor"
+			text += "; " + humanize.Percent(s.Host.Steal.V) + " stolen by the hypervisor"
 		}
 		out = append(out, rule.Reported(n, "CPU", text))
 	}
@@ -70,7 +70,7 @@ func saturationFinding(v *rule.View, s *stalls.Saturation) model.Finding {
 	if seen {
 		f.Evidence = append(f.Evidence, top.Evidence(n)...)
 	}
-	culprit := fmt.Sprintf(", %s of the time on %s", phrase.Percent(top.Share), top.Draft(titleStatement))
+	culprit := fmt.Sprintf(", %s of the time on %s", humanize.Percent(top.Share), top.Draft(titleStatement))
 	if table, copies, shapes := commonestTable(n); float64(len(copies)) >= max(worthNaming, top.Share)*s.Working {
 		culprit = fmt.Sprintf(", %d different SELECTs from %s", shapes, mark.Label(table))
 		f.Blame.Table, top.Longest = table, copies[0].Time

@@ -11,9 +11,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Thresholds for a statement that has changed.
@@ -174,7 +174,7 @@ func newcomer(v *rule.View, n *model.Node, d *rule.Digested, all *rule.Digests, 
 	if age > newFor || 2*older <= len(rest) {
 		return nil
 	}
-	seen := fmt.Sprintf("%s ago; %d of the %d others that run are much older", phrase.Span(age), older, len(rest))
+	seen := fmt.Sprintf("%s ago; %d of the %d others that run are much older", humanize.Span(age), older, len(rest))
 	return &shift{subject: "A new statement runs", since: v.At.Add(-age), evidence: []model.Evidence{rule.Reported(n, "first seen", seen)}}
 }
 
@@ -184,7 +184,7 @@ func slower(n *model.Node, top *rule.StatementLoad, all *rule.Digests) *shift {
 	d := top.Digested
 	now, cost := d.Recent.Mean(), d.Recent.Describe()
 	if d.Recent.Count == 0 {
-		now, cost = top.Longest, "none has ended; one has run for "+phrase.Span(top.Longest)
+		now, cost = top.Longest, "none has ended; one has run for "+humanize.Span(top.Longest)
 	}
 	if d.Before.Count < leastCalls || d.Before.Mean() <= 0 {
 		return nil
@@ -198,7 +198,7 @@ func slower(n *model.Node, top *rule.StatementLoad, all *rule.Digests) *shift {
 	}
 	found := &shift{
 		subject:  fmt.Sprintf("A statement is %.0f times slower", model.R(factor).Rounded(1).V),
-		evidence: []model.Evidence{rule.Reported(n, "one call until now", d.Before.Describe()+", on average over "+phrase.Span(d.Age))},
+		evidence: []model.Evidence{rule.Reported(n, "one call until now", d.Before.Describe()+", on average over "+humanize.Span(d.Age))},
 	}
 	if d.Recent.Count == 0 {
 		found.evidence = append(found.evidence, rule.Reported(n, "one call", cost))
@@ -233,7 +233,7 @@ func shiftByPast(v *rule.View, top *rule.StatementLoad) *shift {
 		return nil
 	}
 	return &shift{subject: "A statement has become heavy", since: before.Until, evidence: []model.Evidence{
-		rule.Fact("", "its share before", fmt.Sprintf("%s at most, over %s", phrase.Percent(before.Share), phrase.Span(watched))),
+		rule.Fact("", "its share before", fmt.Sprintf("%s at most, over %s", humanize.Percent(before.Share), humanize.Span(watched))),
 		rule.Fact("", "clients at work", fmt.Sprintf("%.0f times as many as then", before.Growth)),
 	}}
 }
@@ -254,7 +254,7 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 			f.Nodes = append(f.Nodes, o.ID)
 		}
 	}
-	does := "takes " + phrase.Percent(top.Share) + " of the load"
+	does := "takes " + humanize.Percent(top.Share) + " of the load"
 	var full []string
 	for _, x := range stalls.Saturated(v) {
 		if slices.Contains(f.Nodes, x.Node.ID) {
@@ -271,7 +271,7 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 		f.Action, f.Blame.Form = clue.JustExplain, top.Form
 	}
 	if len(full) == len(f.Nodes) {
-		does = "saturates " + phrase.Agree(len(full), "it", "them")
+		does = "saturates " + humanize.Agree(len(full), "it", "them")
 	}
 	f.Title = fmt.Sprintf("%s on %s, and %s: %s", s.subject, nodeList(v, f.Nodes), does, top.Draft(titleStatement))
 	return f
@@ -282,7 +282,7 @@ func nodeList(v *rule.View, ids []string) string {
 		return "all nodes"
 	}
 	if len(ids) > nodesCompared {
-		return phrase.Count(len(ids), "node")
+		return humanize.Count(len(ids), "node")
 	}
 	return v.JoinNames(ids)
 }

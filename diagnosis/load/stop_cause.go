@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -104,7 +104,7 @@ func diskCause(v *rule.View, n *model.Node, threads []*model.Process) *model.Fin
 	}
 	c.Evidence = append(c.Evidence, diskEvidence(n)...)
 	if d := fullest(n); d != nil {
-		c.Title = fmt.Sprintf("the disk of %s is full, %s left for %s", n.Name, phrase.Bytes(d.Available), d.Holds)
+		c.Title = fmt.Sprintf("the disk of %s is full, %s left for %s", n.Name, humanize.Bytes(d.Available), d.Holds)
 	}
 	if stalls.Pauses(v, n, stalls.Standstill) { // the advice has the price already
 		c.Action = clue.Evict
@@ -127,7 +127,7 @@ func changeCause(c *threads.SchemaChange) *model.Finding {
 		out.Title += fmt.Sprintf(", %.0f%%", done.V)
 		left := time.Duration(float64(c.Age) * (100 - done.V) / done.V)
 		out.Advice[1].Text = "At its speed so far, its present stage takes about " +
-			phrase.Span(max(left, time.Second)) + " more."
+			humanize.Span(max(left, time.Second)) + " more."
 	}
 	for _, at := range c.Runs {
 		value := rule.DraftThread(at.Thread)

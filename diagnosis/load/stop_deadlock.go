@@ -4,9 +4,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/holder"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func deadlockCause(v *rule.View, all []*stall.Stall) *model.Finding {
@@ -22,7 +22,7 @@ func deadlockCause(v *rule.View, all []*stall.Stall) *model.Finding {
 		c.Evidence = append(c.Evidence, rule.Reported(s.Node, "waits for a row", rule.DraftThread(s.Threads[0])),
 			rule.Reported(s.Node, "holds the row", rule.DraftThread(s.Threads[1])))
 	}
-	names := phrase.Some(v.Names(c.Nodes))
+	names := humanize.Some(v.Names(c.Nodes))
 	c.Title = "applier deadlock on " + names
 	if all[len(all)-1].Guess {
 		c.Title = "possible " + c.Title

@@ -7,9 +7,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func hostCause(all []*stall.Stall) *model.Finding {
@@ -45,7 +45,7 @@ func volumeWait(n *model.Node, w model.HostWait) *model.Finding {
 		},
 		Evidence: []model.Evidence{
 			rule.Reported(n, "in uninterruptible sleep",
-				"a thread, for at least "+phrase.Span(w.For)+", on "+cmp.Or(w.File, "a file that is not known")),
+				"a thread, for at least "+humanize.Span(w.For)+", on "+cmp.Or(w.File, "a file that is not known")),
 		},
 	}
 }
@@ -63,7 +63,7 @@ func programWait(n *model.Node, w model.HostWait, guess bool) *model.Finding {
 				"If that will not come, end them: the server then goes on.", n.ID),
 		},
 		Evidence: []model.Evidence{
-			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For))),
+			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, humanize.Span(w.For))),
 		},
 	}
 	if guess {

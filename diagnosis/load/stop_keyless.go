@@ -5,9 +5,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -25,7 +25,7 @@ func keylessCause(all []*stall.Stall) *model.Finding {
 		}
 		does := rule.DraftThread(applier)
 		if t := threads.OpenTransaction(n, applier.ID); t != nil {
-			does = fmt.Sprintf("%d rows in %s so far, %s", t.Modified, phrase.Span(t.Age), does)
+			does = fmt.Sprintf("%d rows in %s so far, %s", t.Modified, humanize.Span(t.Age), does)
 		}
 		searching, c.Nodes = append(searching, n.Name), append(c.Nodes, n.ID)
 		c.Evidence = append(c.Evidence, rule.Reported(n, "applies", does))
@@ -36,8 +36,8 @@ func keylessCause(all []*stall.Stall) *model.Finding {
 }
 
 func keylessText(table string, nodes []string) string {
-	search := phrase.Agree(len(nodes), "searches", "search")
-	return fmt.Sprintf("%s has no primary key, %s %s it for each row", table, phrase.Some(nodes), search)
+	search := humanize.Agree(len(nodes), "searches", "search")
+	return fmt.Sprintf("%s has no primary key, %s %s it for each row", table, humanize.Some(nodes), search)
 }
 
 func keylessAdvice(table string) []step.Step {

@@ -8,11 +8,11 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -26,7 +26,7 @@ func longWriteSets(v *rule.View) []model.Finding {
 	for _, s := range all {
 		c.Nodes = lists.AppendNew(c.Nodes, s.Node.ID)
 	}
-	f := titled(c, v.JoinNames(c.Nodes)+phrase.Agree(len(c.Nodes), " is", " are")+" stalled: "+c.Title)
+	f := titled(c, v.JoinNames(c.Nodes)+humanize.Agree(len(c.Nodes), " is", " are")+" stalled: "+c.Title)
 	f.Why += " " + standsStill
 	return []model.Finding{f}
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -59,7 +59,7 @@ func rollbackCause(v *rule.View, s *stall.Stall) *model.Finding {
 		whose, rows, about = whose+" to a savepoint", "at most "+rows, "at most "
 	}
 	if r.PerSecond > 0 {
-		left = about + phrase.Span(max(r.TimeLeft(), time.Second))
+		left = about + humanize.Span(max(r.TimeLeft(), time.Second))
 	} else {
 		v.Suspect(model.LevelNotice) // the next reading tells
 	}
@@ -71,7 +71,7 @@ func rollbackCause(v *rule.View, s *stall.Stall) *model.Finding {
 			"Meanwhile the disk is busy, and the buffer pool misses.",
 		Advice: step.Harmless("Wait if you can. No kill helps, and a restart would have to finish the same rollback.",
 			"Send the clients of "+n.Name+" to another node."),
-		Evidence: []model.Evidence{rule.Reported(n, "rows to roll back", phrase.Int(r.Rows))},
+		Evidence: []model.Evidence{rule.Reported(n, "rows to roll back", humanize.Int(r.Rows))},
 	}
 	if partial {
 		f.Why = "It stops at the savepoint, which may be at any moment: the server does not show where that is. " +

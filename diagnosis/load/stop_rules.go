@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // StopRules cover blocked writers and rank above all other rules.
@@ -44,9 +44,9 @@ func noWrites(v *rule.View) []model.Finding {
 	if s == nil {
 		return nil
 	}
-	f := model.Finding{Title: "No writes for " + phrase.Span(s.Lasts), Since: v.At.Add(-s.Lasts), Timed: true}
+	f := model.Finding{Title: "No writes for " + humanize.Span(s.Lasts), Since: v.At.Add(-s.Lasts), Timed: true}
 	f.Nodes = rule.IDs(s.Nodes)
-	waiting := fmt.Sprintf("%d on %s", s.Waiting, phrase.Some(v.Names(f.Nodes)))
+	waiting := fmt.Sprintf("%d on %s", s.Waiting, humanize.Some(v.Names(f.Nodes)))
 	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", waiting)}
 	if s.Longest.Thread != nil {
 		f.Evidence = append(f.Evidence, rule.Reported(s.Longest.Node, "longest wait", rule.DraftThread(s.Longest.Thread)))
@@ -77,7 +77,7 @@ func countBehind(v *rule.View, f *model.Finding) {
 	for _, tree := range stalls.Trees(v) {
 		if tree.Root.Node.ID == f.Nodes[0] && tree.Root.ID == f.Thread {
 			f.Blame.Clients = tree.Holds
-			f.Evidence = slices.Insert(f.Evidence, 0, rule.Fact("", "blocked", phrase.Count(tree.Holds, "thread")))
+			f.Evidence = slices.Insert(f.Evidence, 0, rule.Fact("", "blocked", humanize.Count(tree.Holds, "thread")))
 		}
 	}
 }
@@ -108,7 +108,7 @@ func without(ids, others []string) []string {
 // diskFull finds a full disk, even before it stops the whole cluster.
 func diskFull(v *rule.View) (out []model.Finding) {
 	for _, s := range stalls.By(v, model.CauseDiskFull) {
-		c, waiting := describe(v, s), phrase.Count(len(s.Threads), "thread")
+		c, waiting := describe(v, s), humanize.Count(len(s.Threads), "thread")
 		f := titled(c, strings.ToUpper(c.Title[:1])+c.Title[1:]+": "+waiting+" cannot write")
 		longest := slices.MaxFunc(s.Threads, func(a, b *model.Process) int { return cmp.Compare(a.Time, b.Time) })
 		f.About, f.Since = s.Node.ID, v.At.Add(-longest.Time)

@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -95,7 +95,7 @@ func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe 
 func transactionEvidence(n *model.Node, t openTrx) model.Evidence {
 	return rule.Reported(n, "transaction",
 		fmt.Sprintf("open for %s, %s changed, %s locked",
-			phrase.Span(t.Age), phrase.Count(int(t.Modified), "row"), clue.Amount(t.Locked)))
+			humanize.Span(t.Age), humanize.Count(int(t.Modified), "row"), clue.Amount(t.Locked)))
 }
 
 // holdsPurge reports whether a transaction is the one that keeps old row versions from being purged.
@@ -125,10 +125,10 @@ func idleTransactions(v *rule.View) []model.Finding {
 			return t.p.Time >= idleAfter || (othersWait && t.p.Time >= idleBlocking)
 		},
 		func(n *model.Node, t openTrx) model.Finding {
-			does := "has been idle in a transaction for " + phrase.Span(t.p.Time) + ", holding its locks"
+			does := "has been idle in a transaction for " + humanize.Span(t.p.Time) + ", holding its locks"
 			held := threads.Behind(n, t.p.ID)
 			if held > 0 {
-				does = "blocks " + phrase.Count(held, "thread") + ", idle in a transaction for " + phrase.Span(t.p.Time)
+				does = "blocks " + humanize.Count(held, "thread") + ", idle in a transaction for " + humanize.Span(t.p.Time)
 			}
 			f := model.Finding{
 				Action: "kill-connection", Thread: t.p.ID, Timed: true,
@@ -191,7 +191,7 @@ func rollbackClause(rows int64) string {
 	if rows == 0 {
 		return "; it has changed no rows"
 	}
-	return ", which rolls back " + phrase.Count(int(rows), "changed row")
+	return ", which rolls back " + humanize.Count(int(rows), "changed row")
 }
 
 func hugeTransactions(v *rule.View) []model.Finding {
@@ -223,7 +223,7 @@ func longTransactions(v *rule.View) []model.Finding {
 		func(n *model.Node, t openTrx) model.Finding {
 			return model.Finding{
 				Timed: true,
-				Title: fmt.Sprintf("Thread %d on %s has had a transaction running for %s", t.p.ID, n.Name, phrase.Span(t.Age)),
+				Title: fmt.Sprintf("Thread %d on %s has had a transaction running for %s", t.p.ID, n.Name, humanize.Span(t.Age)),
 				Why: "The longer it runs, the more likely a write-set from another node aborts it, and meanwhile " +
 					"old row versions that it may read cannot be purged.",
 				Do: []string{

@@ -11,9 +11,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -74,7 +74,7 @@ func transferring(v *rule.View) []model.Finding {
 		}
 		galera.InferSST(&t, v.Snapshot, lasted)
 		evidence := []model.Evidence{
-			rule.Fact(t.Donor, "wsrep_local_state_comment", model.StateDonor.String()+" for "+phrase.Span(lasted)),
+			rule.Fact(t.Donor, "wsrep_local_state_comment", model.StateDonor.String()+" for "+humanize.Span(lasted)),
 			rule.Fact(t.Donor, "wsrep_desync_count", v.Node(t.DonorID).Status().DesyncCount.Text()),
 			rule.Fact("", "kind", cmp.Or(string(t.Kind), "not known")+because(t.Why)),
 		}
@@ -116,7 +116,7 @@ func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 		return
 	}
 	f.Level, f.Kind = model.LevelWarning, model.KindFault
-	f.Title = fmt.Sprintf("%s takes no writes while it sends %s a full copy (SST): %s", t.Donor, t.Joiner, phrase.Count(clients, "client")+" "+phrase.Agree(clients, "waits", "wait"))
+	f.Title = fmt.Sprintf("%s takes no writes while it sends %s a full copy (SST): %s", t.Donor, t.Joiner, humanize.Count(clients, "client")+" "+humanize.Agree(clients, "waits", "wait"))
 	f.Why = "An rsync SST locks the donor until it is done: its clients' writes wait, it applies nothing from the group, and its readers see stale data. " +
 		"Other Synced nodes keep working."
 	f.Do = []string{
@@ -127,7 +127,7 @@ func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 		"Next time: wsrep_sst_method=mariabackup on all nodes, which locks the donor only briefly, or a donor without clients in wsrep_sst_donor.",
 	}
 	f.Evidence = append(f.Evidence,
-		rule.Fact(t.Donor, "clients waiting for the backup lock", fmt.Sprintf("%d, longest %s", clients, phrase.Span(longest))),
+		rule.Fact(t.Donor, "clients waiting for the backup lock", fmt.Sprintf("%d, longest %s", clients, humanize.Span(longest))),
 		rule.Fact(t.Donor, "wsrep_sst_method", cmp.Or(method, "not known")))
 }
 
@@ -175,7 +175,7 @@ func donorStuck(v *rule.View) []model.Finding {
 		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
-			Title: fmt.Sprintf("%s has been a donor for %s without a joiner", n.Name, phrase.Span(lasted)),
+			Title: fmt.Sprintf("%s has been a donor for %s without a joiner", n.Name, humanize.Span(lasted)),
 			Why:   "Until its transfer ends, the node stays desynced, lags, and cannot serve another joiner.",
 			Do:    []string{"Run galeratop recover: it checks the host of " + n.Name + " first, and then proposes the next safe step."},
 			Rivals: []model.Rival{
@@ -186,7 +186,7 @@ func donorStuck(v *rule.View) []model.Finding {
 				{Cause: "a backup or a global read lock has desynced it", Check: "the Queries pane has that session"},
 			},
 			Evidence: []model.Evidence{
-				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+phrase.Span(lasted)),
+				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+humanize.Span(lasted)),
 				rule.Reported(n, "wsrep_desync_count", n.Status().DesyncCount.Text()),
 				rule.Reported(n, "wsrep_desync", "OFF"),
 				rule.Fact("", "joiners", "no node is Joining, and every member answers"),
@@ -209,7 +209,7 @@ func joinerStuck(v *rule.View) []model.Finding {
 		if !n.Up() || n.Status().State() != model.StateJoining || from.IsZero() || v.At.Sub(from) < loneJoiner || seqnoAdvances(v.Past.Node(n.ID).Queue) {
 			continue
 		}
-		lasted := phrase.Span(v.At.Sub(from))
+		lasted := humanize.Span(v.At.Sub(from))
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
 			Title: fmt.Sprintf("%s has been joining for %s, but it has no donor", n.Name, lasted),
@@ -308,7 +308,7 @@ func smallWindows(v *rule.View) []model.Finding {
 	size, _ := donor.ProviderOption("gcache.size")
 	return []model.Finding{{
 		Level: level, Nodes: []string{n.ID},
-		Title: fmt.Sprintf("A node that stops for more than %s will need a full SST", phrase.Roughly(worst.Span)),
+		Title: fmt.Sprintf("A node that stops for more than %s will need a full SST", humanize.Roughly(worst.Span)),
 		Why: "At the current write rate the gcache holds too little to cover a restart or a short network outage. " +
 			"The node then rejoins by SST, which copies all data and takes a donor out of service.",
 		Do: []string{

@@ -8,9 +8,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // brokenLink finds a link that an error stopped, or that cannot connect.
@@ -24,7 +24,7 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 		Title: fmt.Sprintf("%s stopped replicating from %s: %s", l.replica.Name, l.name, fault.what),
 		Why:   fault.why, Advice: l.fillSteps(l.adaptAdvice(v, fault.do)), Rivals: fault.rivals,
 		Evidence: []model.Evidence{
-			rule.Reported(l.replica, "error "+phrase.Int(e.Code), mark.Message(e.Text)),
+			rule.Reported(l.replica, "error "+humanize.Int(e.Code), mark.Message(e.Text)),
 			rule.Reported(l.replica, "read up to", l.Received.String()), rule.Reported(l.replica, "applied up to", l.Executed.String()),
 		},
 	}
@@ -58,7 +58,7 @@ func (l *link) addErrorDetails(f *model.Finding, e model.ReplicationError) {
 		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID)))
 	}
 	if io := l.IOError; io.Code != 0 && io != e && !unreachable[io.Code] {
-		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "also, error "+phrase.Int(io.Code), mark.Message(io.Text)))
+		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "also, error "+humanize.Int(io.Code), mark.Message(io.Text)))
 		f.Why += " It cannot receive either: " + faultOf(io).what + "."
 	}
 	if l.intoCluster() {
@@ -115,7 +115,7 @@ func (l *link) offerSources(v *rule.View, f *model.Finding, fault replicationFau
 		return
 	}
 	f.Action = "move-replica"
-	way := phrase.Or(heirs) + " " + phrase.Agree(len(heirs), "has", "have") + " all that " + l.replica.Name + " has received: if " + l.name + " cannot provide the rest, point " + l.replica.Name + " there."
+	way := humanize.Or(heirs) + " " + humanize.Agree(len(heirs), "has", "have") + " all that " + l.replica.Name + " has received: if " + l.name + " cannot provide the rest, point " + l.replica.Name + " there."
 	var do []step.Step
 	for _, s := range fault.do {
 		switch s.Text {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // gtidDomains finds GTID settings that prevent moving replication between members. They are harmless in a cluster
@@ -32,7 +32,7 @@ func gtidDomains(v *rule.View) []model.Finding {
 		return []model.Finding{{
 			Nodes: rule.IDs(members), Evidence: settingEvidence(members, name),
 			Title: "Members assign different GTIDs to the same transaction: " + name + " differs",
-			Why: "Replication into the cluster or out of it runs through " + phrase.And(rule.NodeNames(linked)) + ". If it has to move to another member, " +
+			Why: "Replication into the cluster or out of it runs through " + humanize.And(rule.NodeNames(linked)) + ". If it has to move to another member, " +
 				"its GTIDs mean something else there: transactions are lost or applied twice.",
 			Do: []string{
 				"Set " + name + " to the same value on all members, in their option files too.",

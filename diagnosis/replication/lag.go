@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Lag thresholds: for a finding, for a warning even if the lag shrinks, and for a critical finding unless it shrinks.
@@ -59,14 +59,14 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	if left := galera.TrendOf(past.Unapplied).Empty; trend.Growth.V > 0 && left.V > 0 {
 		trend.Empty = left
 	}
-	text := l.replica.Name + " is " + l.atLeast() + phrase.Span(lag) + " behind"
+	text := l.replica.Name + " is " + l.atLeast() + humanize.Span(lag) + " behind"
 	if l.Hold() == "" {
 		text += " " + l.name
 	}
 	shrinks := trend.Empty.Known && trend.Empty.V > 0
 	switch {
 	case shrinks:
-		text += ", caught up in about " + phrase.Roughly(time.Duration(trend.Empty.V)*time.Second)
+		text += ", caught up in about " + humanize.Roughly(time.Duration(trend.Empty.V)*time.Second)
 	case trend.Growth.V > 0 && !trend.Hovers:
 		text += " and falling further behind"
 	}
@@ -81,7 +81,7 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 		Evidence: append(l.lagEvidence(),
 			rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(l.replica, "SQL_Delay", l.Delay.Text()),
 			rule.Reported(l.replica, "applier", rule.OrNone(mark.Label(l.State))),
-			rule.Reported(l.replica, "relay logs", phrase.Bytes(l.Waiting.Or(0)))),
+			rule.Reported(l.replica, "relay logs", humanize.Bytes(l.Waiting.Or(0)))),
 	}
 	if l.replica.InGroup() {
 		f.Why = "All members get these writes through " + l.replica.Name + ", so the whole cluster has stale data."

@@ -6,8 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -47,11 +47,11 @@ func (l *link) addLagCause(v *rule.View, f *model.Finding) {
 		do.Text = "Wait for the schema change: everything behind it waits too. " +
 			"If you stop it on {replica}, it starts over."
 	case len(keyless) > 0:
-		why = phrase.And(keyless) + " " + phrase.Agree(len(keyless), "has", "have") + " no primary key"
-		do.Text = "Add a primary key to " + phrase.And(keyless) + " on {source}: " +
+		why = humanize.And(keyless) + " " + humanize.Agree(len(keyless), "has", "have") + " no primary key"
+		do.Text = "Add a primary key to " + humanize.And(keyless) + " on {source}: " +
 			"without one, {replica} scans the whole table for each changed row."
 	case at.Trx != nil && at.Trx.Modified >= rule.HugeRows:
-		why = "it is applying one transaction, " + phrase.Int(at.Trx.Modified) + " rows so far"
+		why = "it is applying one transaction, " + humanize.Int(at.Trx.Modified) + " rows so far"
 		do.Text = "Wait for this transaction: everything behind it waits too. Make such changes in smaller batches."
 	case at.Queued >= manyQueued && !v.Bottleneck(l.replica).Cause.Decided():
 		why = fmt.Sprintf("%d appliers are waiting for thread %d to commit", at.Queued, at.By.ID)

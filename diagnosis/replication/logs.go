@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A source never purges the binary log it is sending, so these rules cover only links that are not receiving.
@@ -99,7 +99,7 @@ func expiringLogs(v *rule.View, l *link) *model.Finding {
 	late := l.LinkAge()
 	age := time.Duration(late.Or(0)) * time.Second
 	f := &model.Finding{
-		Why: l.from.Name + " deletes binary logs after " + phrase.Span(kept) + ". " + l.replica.Name + " is not receiving, and without them it would have to be rebuilt.",
+		Why: l.from.Name + " deletes binary logs after " + humanize.Span(kept) + ". " + l.replica.Name + " is not receiving, and without them it would have to be rebuilt.",
 		Do: l.fillNames([]string{
 			"Get replication on {replica} running again.",
 			"If that takes longer, raise " + by + " on {source} meanwhile (SET GLOBAL), and watch the disk there.",
@@ -110,7 +110,7 @@ func expiringLogs(v *rule.View, l *link) *model.Finding {
 	case age >= kept/2 && left <= 0:
 		f.Title = l.name + " may at any moment purge binary logs that " + l.replica.Name + " still needs"
 	case age >= kept/2 && left <= expiresSoon:
-		f.Title, f.Timed = "In about "+phrase.Roughly(left)+", "+l.name+" may start to purge binary logs that "+l.replica.Name+" still needs", true
+		f.Title, f.Timed = "In about "+humanize.Roughly(left)+", "+l.name+" may start to purge binary logs that "+l.replica.Name+" still needs", true
 	case file == logs.Oldest && logs.Purged != "" && (!late.Known || l.LateBy == model.ByPosition):
 		// The time is unknown: servers do not report the age of a binary log.
 		f.Title = "The next binary log that " + l.name + " purges is one that " + l.replica.Name + " still needs"

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // unreadLinks finds servers whose replica status this account cannot read, so that a broken link would go unnoticed.
@@ -36,7 +36,7 @@ func unreadLinks(v *rule.View) []model.Finding {
 	if len(names) == 0 {
 		return nil
 	}
-	f.Title = "Asynchronous replication is not checked on " + phrase.Some(names)
+	f.Title = "Asynchronous replication is not checked on " + humanize.Some(names)
 	f.Why = "If one of them replicates from another server, this account cannot see whether that link has stopped, or why."
 	if grant == "" {
 		f.Title += ": its state cannot be read"
@@ -48,7 +48,7 @@ func unreadLinks(v *rule.View) []model.Finding {
 	f.Do = []string{"GRANT " + grant + " ON *.* to the account of galeratop, and start it again."}
 	if len(halted) > 0 {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
-		f.Title = "Replication on " + phrase.Some(halted) + " receives but applies nothing; to see why, the account needs " + grant
+		f.Title = "Replication on " + humanize.Some(halted) + " receives but applies nothing; to see why, the account needs " + grant
 	}
 	return []model.Finding{f}
 }

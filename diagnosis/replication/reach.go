@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A replica reports no problem until slave_net_timeout, a minute by default, after its source hangs or disappears.
@@ -95,5 +95,5 @@ func NotReached(s *model.Snapshot) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "; " + phrase.Some(names) + " " + phrase.Agree(len(names), "was", "were") + " not reached"
+	return "; " + humanize.Some(names) + " " + humanize.Agree(len(names), "was", "were") + " not reached"
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // semiSyncWait is how long a commit must wait for a replica to be reported.
@@ -28,13 +28,13 @@ func semiSync(v *rule.View) []model.Finding {
 		if longest >= semiSyncWait {
 			out = append(out, model.Finding{
 				About: n.ID, Nodes: []string{n.ID}, Timed: true,
-				Title: "Commits on " + n.Name + " wait for a replica: " + phrase.Count(waiting, "thread") + ", up to " + phrase.Span(longest),
+				Title: "Commits on " + n.Name + " wait for a replica: " + humanize.Count(waiting, "thread") + ", up to " + humanize.Span(longest),
 				Why:   "With semi-synchronous replication, a commit returns only once a replica has it. No replica is acknowledging.",
 				Do: []string{
 					"Find out why the replicas are not receiving: start their replication, or fix the network.",
 					"If the writers cannot wait, set rpl_semi_sync_master_enabled=OFF (MySQL 8.0.26 and later: rpl_semi_sync_source_enabled) on " + n.Name + ". Until it is ON again, a crash there may lose commits.",
 				},
-				Evidence: []model.Evidence{rule.Reported(n, "threads waiting for a replica", phrase.Int(int64(waiting)))},
+				Evidence: []model.Evidence{rule.Reported(n, "threads waiting for a replica", humanize.Int(int64(waiting)))},
 			})
 		}
 	}

@@ -5,9 +5,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // silentSource finds sources that no longer answer; replicas take a minute to notice a hung one. With a cluster,
@@ -24,7 +24,7 @@ func silentSource(v *rule.View) []model.Finding {
 		}
 		f := model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
-			Title: n.Name + " does not answer: " + phrase.Count(len(replicas), "replica") + " may get nothing new",
+			Title: n.Name + " does not answer: " + humanize.Count(len(replicas), "replica") + " may get nothing new",
 			Why:   "All writes go there first. Only its host can show whether it is dead, hung or just unreachable from here.",
 			Do:    []string{"Check its host, its server and the network to it."},
 			Rivals: []model.Rival{

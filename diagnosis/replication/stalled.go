@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // stalledSource finds a running link whose source gets nothing new itself, or is not known to.
@@ -35,7 +35,7 @@ func stalledSource(v *rule.View, l *link) *model.Finding {
 		f.Why = "A replica reports no lag while it has all that its source has sent, even if the source hangs or is behind itself."
 	}
 	if lag > 0 {
-		f.Title, f.Timed = l.replica.Name+" is "+l.atLeast()+phrase.Span(lag)+" behind: "+v.Whole.DescribeHold(l.Source), true
+		f.Title, f.Timed = l.replica.Name+" is "+l.atLeast()+humanize.Span(lag)+" behind: "+v.Whole.DescribeHold(l.Source), true
 	}
 	if l.Hold() == model.HoldUnread && lag < lagNotice {
 		f.Level, f.Kind = model.LevelNotice, model.KindStanding
@@ -68,7 +68,7 @@ func silentReplicas(v *rule.View) []model.Finding {
 			About: n.ID, Nodes: []string{n.ID}, Title: n.Name + ", an asynchronous replica, does not answer",
 			Why:      "Its lag and errors are unknown. If it is down, its readers fail and its own replicas get nothing new.",
 			Do:       []string{"Check its host, its server and the network to it.", "If it is gone for good: galeratop forget " + n.Address},
-			Evidence: []model.Evidence{rule.Reported(n, "last answer", phrase.Span(v.At.Sub(n.Sample.At))+" ago")},
+			Evidence: []model.Evidence{rule.Reported(n, "last answer", humanize.Span(v.At.Sub(n.Sample.At))+" ago")},
 		}
 		if n.Failure != nil {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "connection", mark.Message(n.Failure.Text)))

@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // returnedSources finds former sources that are back after a failover, with no replication to or from their successor.
@@ -123,7 +123,7 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 		all = "all"
 	}
 	f := &model.Finding{
-		Title: phrase.Some(names) + " replicate from one another, and " + all + " accept writes",
+		Title: humanize.Some(names) + " replicate from one another, and " + all + " accept writes",
 		Why:   "If clients change the same row on two of them at about the same time, the two differ from then on, often without an error.",
 		Do: l.fillNames([]string{
 			"Let clients write to one of them only, and set read_only=ON on the rest.",

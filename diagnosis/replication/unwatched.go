@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // unwatchedReplicas finds replicas that are not queried because they were not accepted or their addresses are unknown.
@@ -25,19 +25,19 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 			continue
 		}
 		f := model.Finding{
-			About: n.ID, Nodes: []string{n.ID}, Title: phrase.Count(count, "replica") + " of " + n.Name + " " + phrase.Agree(count, "is", "are") + " not watched here",
+			About: n.ID, Nodes: []string{n.ID}, Title: humanize.Count(count, "replica") + " of " + n.Name + " " + humanize.Agree(count, "is", "are") + " not watched here",
 			Why: "Lag and errors there go unnoticed.",
 		}
 		if n.Up() {
-			f.Evidence = append(f.Evidence, rule.Reported(n, "clients that read its binary log", phrase.Int(int64(n.Sample.Dumps()))))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "clients that read its binary log", humanize.Int(int64(n.Sample.Dumps()))))
 		}
 		if len(names) > 0 {
 			shown := names[:min(len(names), 3)]
 			if rest := count - len(shown); rest > 0 {
-				shown = append(slices.Clone(shown), phrase.Int(int64(rest))+" more")
+				shown = append(slices.Clone(shown), humanize.Int(int64(rest))+" more")
 			}
-			f.Title += ": " + phrase.And(shown)
-			f.Why += " Only " + n.Name + " names " + phrase.Agree(len(names), "it", "them") + ", and any account that may replicate can register there under any address. So this account's password was not sent there."
+			f.Title += ": " + humanize.And(shown)
+			f.Why += " Only " + n.Name + " names " + humanize.Agree(len(names), "it", "them") + ", and any account that may replicate can register there under any address. So this account's password was not sent there."
 			f.Do = []string{
 				"Accept what is yours, and nothing else: press Enter on it in the console, or run: galeratop accept " + addresses[0],
 				"Hide what is not a server, or does not matter: galeratop forget " + addresses[0],
@@ -45,7 +45,7 @@ func unwatchedReplicas(v *rule.View) []model.Finding {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "registered replicas", strings.Join(addresses, ", ")))
 		}
 		if rest := count - len(names); rest > 0 {
-			whose := phrase.Agree(rest, "its address", "their addresses")
+			whose := humanize.Agree(rest, "its address", "their addresses")
 			if len(names) > 0 {
 				whose = "the addresses of the others"
 			}

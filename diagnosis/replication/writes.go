@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // writableReplica finds replicas that take writes of their own.
@@ -43,14 +43,14 @@ func partialLog(v *rule.View) []model.Finding {
 		if names := dependents(v.Whole, n); len(names) > 0 {
 			out = append(out, model.Finding{
 				About: n.ID, Nodes: []string{n.ID},
-				Title: phrase.And(names) + " " + phrase.Agree(len(names), "misses", "miss") + " the writes of other nodes: " + n.Name + " logs only its own",
+				Title: humanize.And(names) + " " + humanize.Agree(len(names), "misses", "miss") + " the writes of other nodes: " + n.Name + " logs only its own",
 				Why:   "Without log_slave_updates, a server leaves what it receives from others out of its binary log. Its replicas diverge without an error.",
 				Advice: []step.Step{
 					step.On(model.EffectRestart,
 						"Set log_slave_updates=ON in the option file of "+n.Name+" and restart it, "+
 							"one node at a time if others lack it too.", n.ID),
 					step.On(model.EffectRemove,
-						"Then rebuild "+phrase.And(names)+": the missed writes will not arrive later."),
+						"Then rebuild "+humanize.And(names)+": the missed writes will not arrive later."),
 				},
 				Evidence: []model.Evidence{rule.Reported(n, "log_slave_updates", value)},
 			})

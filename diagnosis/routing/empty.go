@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // findEmptyPools finds pools in which no server gets clients. Those for writes say more than those for reads.
@@ -104,7 +104,7 @@ func (f *front) explainEmpty(x *model.Finding, empty routes) {
 			continue
 		}
 		names := f.servers(out)
-		reason := phrase.Some(names) + " " + phrase.Agree(len(names), words.one, words.many)
+		reason := humanize.Some(names) + " " + humanize.Agree(len(names), words.one, words.many)
 		if absence(why) == absentByCheck {
 			reason += out.quoteWhy()
 		}

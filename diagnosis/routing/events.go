@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // change is what has happened at one place. Its sentence is head, the places, and tail.
@@ -53,7 +53,7 @@ func Changes(before, now *model.Snapshot) (out []model.Event) {
 	for _, c := range all.order {
 		out = append(out, model.Event{
 			At: now.At, Kind: model.EventBalancer, Level: c.level, Nodes: rule.KnownIDs(c.node),
-			Text: c.head + " " + phrase.And(slices.Compact(all.places[c])) + c.tail,
+			Text: c.head + " " + humanize.And(slices.Compact(all.places[c])) + c.tail,
 		})
 	}
 	return out
@@ -97,14 +97,14 @@ func writerChange(s *model.Snapshot, old, b *model.Balancer) change {
 		return change{}
 	}
 	former, present := serverNames(s, was), serverNames(s, is)
-	tail := ", was " + rule.OrNone(phrase.Some(former))
+	tail := ", was " + rule.OrNone(humanize.Some(former))
 	switch {
 	case len(present) == 0:
 		return change{level: model.LevelWarning, head: "no node gets writes at", tail: tail}
 	case len(former) > 1 && len(present) > 1, slices.Equal(former, present): // a node may be in a pool twice
 		return change{}
 	}
-	return change{level: model.LevelNotice, head: "writes go to " + phrase.Some(present) + " at", tail: tail, node: is[0].Node}
+	return change{level: model.LevelNotice, head: "writes go to " + humanize.Some(present) + " at", tail: tail, node: is[0].Node}
 }
 
 func writersOf(b *model.Balancer) (out routes) {

@@ -2,9 +2,9 @@ package routing
 
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // harm is the way in which a node fails its clients.
@@ -49,9 +49,9 @@ func (f *front) ailmentOf(n *model.Node, role model.PoolRole) ailment {
 	case why == judge.ReadsOnly:
 		return ailment{harmReadOnly, "is read-only", rule.Reported(n, "read_only", n.Setting("read_only"))}
 	case why == judge.Stale:
-		what := "is " + phrase.Span(n.Behind) + " behind"
+		what := "is " + humanize.Span(n.Behind) + " behind"
 		if s.State() == model.StateDonor {
-			what = "is desynced and " + phrase.Span(n.Behind) + " behind"
+			what = "is desynced and " + humanize.Span(n.Behind) + " behind"
 		}
 		return ailment{harmStale, what, rule.Reported(n, "wsrep_local_recv_queue", s.RecvQueue.Text())}
 	}

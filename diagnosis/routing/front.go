@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // front is what the balancers that can be read do with clients.
@@ -154,11 +154,11 @@ func (rs routes) balancers() []string {
 }
 
 // places names the balancers.
-func (rs routes) places() string { return phrase.Some(rs.balancers()) }
+func (rs routes) places() string { return humanize.Some(rs.balancers()) }
 
 // doing names the balancers with a verb: "lb1 sends", "lb1 and lb2 send".
 func (rs routes) doing(one, many string) string {
-	return rs.places() + " " + phrase.Agree(len(rs.balancers()), one, many)
+	return rs.places() + " " + humanize.Agree(len(rs.balancers()), one, many)
 }
 
 // quoteWhy returns the first account that a balancer gives of a state, in brackets; or "".
@@ -176,11 +176,11 @@ func (f *front) evidence(rs routes) (out []model.Evidence) {
 	for _, r := range rs[:min(len(rs), mostEvidence)] {
 		state := string(r.State)
 		if !r.Since.IsZero() && !r.in() {
-			state += " for " + phrase.Roughly(f.At.Sub(r.Since))
+			state += " for " + humanize.Roughly(f.At.Sub(r.Since))
 		}
 		parts := []string{state}
 		if r.Connections.Known {
-			parts = append(parts, phrase.Count(int(r.Connections.V), "client"))
+			parts = append(parts, humanize.Count(int(r.Connections.V), "client"))
 		}
 		if r.Check != "" {
 			parts = append(parts, "check: "+string(r.Check))
@@ -208,7 +208,7 @@ func (f *front) servers(rs routes) []string { return serverNames(f.Whole, rs) }
 
 func serverNames(s *model.Snapshot, rs routes) []string {
 	names := rs.distinct(func(r route) string { return serverName(s, r.Backend) })
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	return names
 }
 

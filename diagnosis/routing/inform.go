@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Inform adds to a finding of another rule, whose sentences are drafts, what the balancers do with the clients.
@@ -81,9 +81,9 @@ func (f *front) informOfClients(x *model.Finding) {
 	all := f.routesOf(x)
 	x.Evidence = slices.Concat(x.Evidence, f.evidence(all))
 	if sent := all.where(route.active).where(route.inUse); len(sent) > 0 {
-		x.Title += "; " + sent.doing("still sends", "still send") + " clients to " + phrase.Some(f.servers(sent))
+		x.Title += "; " + sent.doing("still sends", "still send") + " clients to " + humanize.Some(f.servers(sent))
 	} else if stay := all.where(route.occupied); len(stay) > 0 {
-		x.Title += "; " + phrase.Count(stay.clients(), "client") + " of " + stay.places() + " still on " + phrase.Some(f.servers(stay))
+		x.Title += "; " + humanize.Count(stay.clients(), "client") + " of " + stay.places() + " still on " + humanize.Some(f.servers(stay))
 	}
 }
 
@@ -102,7 +102,7 @@ func (f *front) informOfSpread(x *model.Finding) {
 	if len(spread) == 0 {
 		return
 	}
-	x.Title += "; pool " + spread[0].Pool + " of " + spread.places() + " spreads clients over " + phrase.Some(f.servers(spread))
+	x.Title += "; pool " + spread[0].Pool + " of " + spread.places() + " spreads clients over " + humanize.Some(f.servers(spread))
 	x.Evidence = slices.Concat(x.Evidence, f.evidence(spread))
 	x.Do = slices.Concat([]string{"Send these writes through a pool with one writer: backup on HAProxy, max_writers=1 on ProxySQL."}, x.Do)
 }

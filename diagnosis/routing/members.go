@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // findUnread finds balancers that do not answer.
@@ -55,10 +55,10 @@ func findMissingBackends(f *front) (out []model.Finding) {
 		if len(names) == 0 || !n.Synced() {
 			continue
 		}
-		places := phrase.Some(names)
+		places := humanize.Some(names)
 		x := model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
-			Title:    n.Name + " is a member, but " + places + phrase.Agree(len(names), " does", " do") + " not know it",
+			Title:    n.Name + " is a member, but " + places + humanize.Agree(len(names), " does", " do") + " not know it",
 			Evidence: append([]model.Evidence{rule.Reported(n, "address", n.Address)}, f.evidence(f.routes.to(n.ID))...),
 			Why:      "It gets no clients from there, and cannot take over when the others fail.",
 			Do:       []string{"Add " + n.Name + " to the pools of " + places + ", unless it is kept free for backups or reports."},
@@ -66,7 +66,7 @@ func findMissingBackends(f *front) (out []model.Finding) {
 		// Then it was meant to be there.
 		dead := f.routes.to("").where(func(r route) bool { return r.failing() && slices.Contains(names, r.pool.balancer.Name) })
 		if len(dead) > 0 {
-			x.Level, x.Title = model.LevelWarning, x.Title+"; "+phrase.Some(f.servers(dead))+" may be a wrong or old address of it"
+			x.Level, x.Title = model.LevelWarning, x.Title+"; "+humanize.Some(f.servers(dead))+" may be a wrong or old address of it"
 			x.Evidence = append(x.Evidence, f.evidence(dead)...)
 			x.Do = []string{"Correct the address at " + dead.places() + ". If the node has moved, have the balancer resolve its name anew."}
 		}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // findMisrouted finds members that get clients, or still have some, although they cannot serve them.
@@ -109,7 +109,7 @@ func (f *front) misrouted(n *model.Node, a ailment, used routes) model.Finding {
 	case len(live) > 0:
 		x.Title, sent = live.doing("sends", "send")+" "+clients+" to "+node, live
 	case used.has(route.occupied):
-		x.Title, sent = phrase.Count(used.clients(), "client")+" of "+used.where(route.occupied).places()+" still on "+node, nil
+		x.Title, sent = humanize.Count(used.clients(), "client")+" of "+used.where(route.occupied).places()+" still on "+node, nil
 		x.Why += " The balancer sends it no new ones, but leaves open connections alone, and a connection pool never gives them up."
 		x.Do = append(x.Do, closeAdvice(used, "on-marked-down shutdown-sessions")...)
 	default:

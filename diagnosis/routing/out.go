@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // findFailingChecks finds healthy members that a balancer takes for broken.
@@ -97,7 +97,7 @@ func findHeldOut(f *front) (out []model.Finding) {
 			x.Evidence = append(x.Evidence, f.evidence(in)...)
 			x.Do = append(x.Do, "If it should be out, drain it everywhere before you stop it. A reload of HAProxy forgets a drain.")
 		} else if all.clients() > 0 {
-			x.Title += "; " + phrase.Count(all.clients(), "client") + " still on it"
+			x.Title += "; " + humanize.Count(all.clients(), "client") + " still on it"
 			x.Do = append(x.Do, "If it should be out, close the connections that stay: a connection pool never gives them up.")
 		}
 		out = append(out, x)
@@ -135,7 +135,7 @@ func (f *front) heldOut(n *model.Node, held routes) model.Finding {
 	}
 	if age := f.At.Sub(since); age >= forgottenAfter {
 		x.Level, x.Timed = model.LevelWarning, true
-		x.Title = n.Name + " could serve, but has been " + state + " on " + held.places() + " for " + phrase.Roughly(age)
+		x.Title = n.Name + " could serve, but has been " + state + " on " + held.places() + " for " + humanize.Roughly(age)
 	}
 	return x
 }

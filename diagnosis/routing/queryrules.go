@@ -8,9 +8,9 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // findQueryRules reminds of the rules that any galeratop has added to a ProxySQL. Its action removes the oldest.
@@ -45,7 +45,7 @@ func findQueryRules(f *front) []model.Finding {
 		return findEditsAside(f)
 	}
 	x.Nodes = []string{f.Nodes[0].ID}
-	where := phrase.Some(slices.Compact(places))
+	where := humanize.Some(slices.Compact(places))
 	x.Evidence = append(x.Evidence, rule.Reported(f.Nodes[0], "is in the cluster behind", where))
 	x.Title = "A query rule of galeratop holds back a statement in " + where
 	if first.Diverts {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -86,8 +86,8 @@ func (f *front) rivals(a, b route) bool {
 }
 
 func (f *front) describeLeftBehind(x *model.Finding, left routes) {
-	current, old := left[0].pool.routes.where(route.active), phrase.Some(f.servers(left))
-	x.Title = left.doing("sends", "send") + " writes to " + phrase.Some(f.servers(current)) + ", but clients stayed on " + old
+	current, old := left[0].pool.routes.where(route.active), humanize.Some(f.servers(left))
+	x.Title = left.doing("sends", "send") + " writes to " + humanize.Some(f.servers(current)) + ", but clients stayed on " + old
 	x.Do = []string{"Close the balancer's connections to " + old + ", by a drain that cuts them; then put it back. Its clients reconnect."}
 	option := "on-marked-down shutdown-sessions"
 	if left[0].in() {

@@ -3,9 +3,9 @@ package rule
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Ruling returns the judge's ruling on the view's cluster.
@@ -57,6 +57,6 @@ func (v *View) TakeOut(n *model.Node) string {
 	case len(names) == 0:
 		return "Keep " + n.Name + " out of the load balancer"
 	default:
-		return "Take " + n.Name + " out at " + phrase.And(names)
+		return "Take " + n.Name + " out at " + humanize.And(names)
 	}
 }

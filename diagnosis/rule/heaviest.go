@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -28,7 +28,7 @@ func (s *StatementLoad) Draft(length int) string {
 
 // Evidence gives the statement and its figures.
 func (s *StatementLoad) Evidence(n *model.Node) []model.Evidence {
-	load := fmt.Sprintf("%s of the clients' working time, %.1f threads on average", phrase.Percent(s.Share), s.Threads)
+	load := fmt.Sprintf("%s of the clients' working time, %.1f threads on average", humanize.Percent(s.Share), s.Threads)
 	if s.User != "" {
 		load += ", run by " + mark.User(s.User)
 	}
@@ -45,7 +45,7 @@ func (c Calls) Describe() string {
 	if c.Mean() < 10*time.Millisecond {
 		precision = 10 * time.Microsecond
 	}
-	return fmt.Sprintf("%s, %s examined", c.Mean().Round(precision), phrase.Count(int(c.Rows()), "row"))
+	return fmt.Sprintf("%s, %s examined", c.Mean().Round(precision), humanize.Count(int(c.Rows()), "row"))
 }
 
 // A statement is named once it was seen at work leastSightings times, in leastGlimpses process lists.

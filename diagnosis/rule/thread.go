@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // HugeRows is how many rows a transaction may have changed before it counts as huge.
@@ -19,7 +19,7 @@ func DescribeThread(p *model.Process) string { return mark.Plain(DraftThread(p))
 
 // DraftThread is DescribeThread for a finding; see package mark.
 func DraftThread(p *model.Process) string {
-	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, mark.User(p.User), p.Command, phrase.Span(p.Time))
+	text := fmt.Sprintf("thread %d of %s, %s %s", p.ID, mark.User(p.User), p.Command, humanize.Span(p.Time))
 	if p.State != "" {
 		text += ", " + mark.Label(p.State)
 	}

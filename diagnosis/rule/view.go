@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // View is what a rule sees.
@@ -115,12 +115,12 @@ func (v *View) lastViewChange() (at time.Time) {
 }
 
 // JoinNames lists nodes in natural order: "db1, db2 and db3".
-func (v *View) JoinNames(ids []string) string { return phrase.And(v.SortedNames(ids)) }
+func (v *View) JoinNames(ids []string) string { return humanize.And(v.SortedNames(ids)) }
 
 // SortedNames returns the nodes' names in natural order.
 func (v *View) SortedNames(ids []string) []string {
 	names := v.Names(ids)
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	return names
 }
 
@@ -142,7 +142,7 @@ func (v *View) NodesOf(ids []string) []*model.Node {
 }
 
 func byName(a, b *model.Node) int {
-	return cmp.Or(phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	return cmp.Or(humanize.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 }
 
 // Select returns the matching nodes, sorted by name.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -25,7 +25,7 @@ func MainWriter(v *View) Writer {
 	sent := func(n *model.Node) float64 { return v.Past.Node(n.ID).sent }
 	n := slices.MaxFunc(writers, func(a, b *model.Node) int { return cmp.Compare(sent(a), sent(b)) })
 	w := Writer{Who: n.Name}
-	text := phrase.Bytes(int64(sent(n))) + " a second"
+	text := humanize.Bytes(int64(sent(n))) + " a second"
 	if top, known := Heaviest(v, n); known && threads.ChangedTable(top.Form) != "" {
 		w.Who += ", most of all " + top.Draft(70)
 		text += ", most of all " + top.Draft(200)

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // DeadlockRules take over from statements-fail where deadlocks are the reason.
@@ -47,7 +47,7 @@ func findDeadlocks(v *rule.View) []model.Finding {
 		f.Level = max(f.Level, deadlockLevel(v, n, recent))
 		f.Nodes = append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence,
-			rule.Reported(n, "deadlocks", fmt.Sprintf("%d in %s", recent.Count, phrase.Span(within))))
+			rule.Reported(n, "deadlocks", fmt.Sprintf("%d in %s", recent.Count, humanize.Span(within))))
 		if d := commonest(n.Deadlocks(), v.At); d != nil {
 			f.Evidence = append(f.Evidence, deadlockEvidence(n, d)...)
 			if example == nil || d.Streak > example.Streak {
@@ -58,7 +58,7 @@ func findDeadlocks(v *rule.View) []model.Finding {
 	if count == 0 {
 		return nil
 	}
-	f.Title = fmt.Sprintf("%d deadlocks in %s on %s", count, phrase.Span(span), names(v, f.Nodes))
+	f.Title = fmt.Sprintf("%d deadlocks in %s on %s", count, humanize.Span(span), names(v, f.Nodes))
 	f.Why = "Transactions on the same node wait for each other's locks, and InnoDB rolls one back with error 1213. " +
 		"Unlike a conflict between nodes, this does not end when all writes go to one node."
 	f.Do = []string{
@@ -129,7 +129,7 @@ func pairText(d *model.Deadlock) string {
 
 func deadlockEvidence(n *model.Node, d *model.Deadlock) []model.Evidence {
 	out := make([]model.Evidence, 0, 1+len(d.Parties))
-	out = append(out, rule.Reported(n, "seen most", phrase.Count(int(d.Streak), "time")+" with these statements"))
+	out = append(out, rule.Reported(n, "seen most", humanize.Count(int(d.Streak), "time")+" with these statements"))
 	for _, p := range d.Parties {
 		role, who := "went on", "the server"
 		if p.Victim {

@@ -8,11 +8,11 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/cure"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // seenError is an error that clients of a node have got.
@@ -60,9 +60,9 @@ func quoteErrors(f *model.Finding, all []seenError) bool {
 		"Ask what changed when it began: a release, a grant, a schema change, a failover.")
 	var quotes []model.Evidence
 	for _, e := range all[:min(len(all), mostQuotes)] {
-		text := phrase.Count(e.Count, "time")
+		text := humanize.Count(e.Count, "time")
 		if e.in.Span > 0 {
-			text += " in " + phrase.Span(e.in.Span)
+			text += " in " + humanize.Span(e.in.Span)
 		}
 		text += ", " + mark.User(e.User) + "@" + mark.Host(e.Host) + ": " + e.text()
 		quotes = append(quotes, rule.Reported(e.node, e.in.From, text))

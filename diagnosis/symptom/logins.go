@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // refusedLogins need no share: one account can be locked out while a thousand other logins succeed.
@@ -106,7 +106,7 @@ func findRefusedLogins(v *rule.View) []model.Finding {
 
 func names(v *rule.View, ids []string) string {
 	whole := rule.View{Snapshot: v.Snapshot.Whole()}
-	return phrase.Some(whole.SortedNames(ids))
+	return humanize.Some(whole.SortedNames(ids))
 }
 
 func refusalOn(v *rule.View, n *model.Node) refusal {

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A job that fails at each attempt is too seldom for a trend, and no status variable counts its error. If it is
@@ -107,8 +107,8 @@ func retryFinding(n *model.Node, c *model.Counts, failed int64) model.Finding {
 			"If the transactions are too large or conflict with others, split them into smaller ones.",
 		},
 		Evidence: []model.Evidence{
-			rule.Reported(n, "large rollbacks", phrase.Int(failed)+" in the last "+phrase.Span(c.Span)),
-			rule.Reported(n, "changed and not replicated", "at least "+phrase.Count(int(rows), "row")),
+			rule.Reported(n, "large rollbacks", humanize.Int(failed)+" in the last "+humanize.Span(c.Span)),
+			rule.Reported(n, "changed and not replicated", "at least "+humanize.Count(int(rows), "row")),
 		},
 		Rivals: []model.Rival{
 			{Cause: "a job exceeds " + sizeLimit + " or wsrep_max_ws_rows", Check: "its error names a size or a limit"},

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func rejects(s *model.Sample) bool { return judge.Rejects(&model.Node{Sample: s}) }
@@ -45,7 +45,7 @@ func findOutage(v *rule.View) []model.Finding {
 	if len(out) == 0 || v.Discovering() || slices.ContainsFunc(v.Nodes, serves) {
 		return nil
 	}
-	who := phrase.Some(rule.NodeNames(out)) + phrase.Agree(len(out), " refuses", " refuse") + " all queries"
+	who := humanize.Some(rule.NodeNames(out)) + humanize.Agree(len(out), " refuses", " refuse") + " all queries"
 	f := model.Finding{
 		Nodes: rule.IDs(out), Evidence: closedEvidence(out), Title: "NO NODE SERVES: " + who,
 		Why: "No node is in a Primary Component and ready, so every client gets an error, whichever node it is sent to.",
@@ -55,7 +55,7 @@ func findOutage(v *rule.View) []model.Finding {
 		},
 	}
 	if len(unknown) > 0 {
-		f.Title = "No node that answers serves: " + who + "; no answer from " + phrase.Some(rule.NodeNames(unknown))
+		f.Title = "No node that answers serves: " + who + "; no answer from " + humanize.Some(rule.NodeNames(unknown))
 		f.Why = "Clients of these nodes get an error. The others may be down, or serve behind a broken network."
 	}
 	return []model.Finding{f}
@@ -68,7 +68,7 @@ func findClosed(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		Nodes: rule.IDs(out), Evidence: closedEvidence(out),
-		Title: phrase.Some(rule.NodeNames(out)) + phrase.Agree(len(out), " answers, but refuses", " answer, but refuse") + " queries",
+		Title: humanize.Some(rule.NodeNames(out)) + humanize.Agree(len(out), " answers, but refuses", " answer, but refuse") + " queries",
 		Why:   "Clients there get error 1047, and a load balancer that checks only the port keeps sending them.",
 		Do:    []string{"Send clients to the nodes that serve.", "Read the end of the error log there."},
 	}}
@@ -114,7 +114,7 @@ func unseen(n *model.Node) string {
 	case list.OwnOnly:
 		return "the account lacks " + list.Grant
 	case list.Age >= listOverdue:
-		return "no process list for " + phrase.Span(list.Age)
+		return "no process list for " + humanize.Span(list.Age)
 	case list.Error != "" && list.Age == 0:
 		return mark.Message(list.Error)
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -47,7 +47,7 @@ func findStaleReads(v *rule.View) []model.Finding {
 	}
 	f := model.Finding{
 		Nodes: rule.IDs(readers),
-		Title: "Reads on " + phrase.Some(rule.NodeNames(readers)) + " can be stale: another node takes writes, and wsrep_sync_wait is off",
+		Title: "Reads on " + humanize.Some(rule.NodeNames(readers)) + " can be stale: another node takes writes, and wsrep_sync_wait is off",
 		Why: "A node applies the writes of others a moment after their commit. An application that writes on one node and reads on " +
 			"another can miss its own rows. That is how Galera works.",
 		Do: []string{
@@ -58,7 +58,7 @@ func findStaleReads(v *rule.View) []model.Finding {
 			{Cause: "clients read without waiting", Check: "a row that was just written is sometimes missing"},
 			{Cause: "their sessions set wsrep_sync_wait, which galeratop cannot see", Check: "the application or its proxy has that setting"},
 		},
-		Evidence: []model.Evidence{rule.Fact("", "clients write on", phrase.And(rule.NodeNames(writers)))},
+		Evidence: []model.Evidence{rule.Fact("", "clients write on", humanize.And(rule.NodeNames(writers)))},
 	}
 	for _, n := range readers {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_sync_wait", n.Setting("wsrep_sync_wait")))

@@ -9,9 +9,9 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // StrayRemembered is how long after its last write a table that is not replicated is still reported.
@@ -226,7 +226,7 @@ func (w *strayWrites) finding(v *rule.View) model.Finding {
 	}
 	slices.Sort(tables)
 	tables = slices.Compact(tables)
-	f.Title = "Writes to " + phrase.Some(tables) + " on " + names(v, f.Nodes) + " reach no other node: not InnoDB"
+	f.Title = "Writes to " + humanize.Some(tables) + " on " + names(v, f.Nodes) + " reach no other node: not InnoDB"
 	f.Do = append(f.Do, "Plan to move the rows into an InnoDB table. Converting the table alone leaves each node with its own rows.")
 	f.Blame.Tables = tables
 	return f
@@ -254,7 +254,7 @@ func strayRivals(nodes []*model.Node) []model.Rival {
 // tableEvidence names the written tables, or else those that come into question.
 func tableEvidence(n *model.Node, written []string) []model.Evidence {
 	if len(written) > 0 {
-		return []model.Evidence{rule.Reported(n, "written, and not InnoDB", phrase.Some(written))}
+		return []model.Evidence{rule.Reported(n, "written, and not InnoDB", humanize.Some(written))}
 	}
 	var others []string
 	for _, t := range otherEngines(n) {
@@ -262,7 +262,7 @@ func tableEvidence(n *model.Node, written []string) []model.Evidence {
 	}
 	switch {
 	case len(others) > 0:
-		return []model.Evidence{rule.Reported(n, "tables of other engines", phrase.Some(others))}
+		return []model.Evidence{rule.Reported(n, "tables of other engines", humanize.Some(others))}
 	case n.Sample.Server.PerfSchema != model.On:
 		return []model.Evidence{rule.Reported(n, "tables", "to name them takes performance_schema, or a privilege on them")}
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A trend is a symptom once it has these. Fewer, slower or shorter is what healthy clusters have too.
@@ -72,9 +72,9 @@ func (t *trend) proven() bool {
 }
 
 func (t *trend) evidence(n *model.Node) model.Evidence {
-	text := fmt.Sprintf("%d in the last %s", t.bad, phrase.Span(t.span))
+	text := fmt.Sprintf("%d in the last %s", t.bad, humanize.Span(t.span))
 	if t.measure.share > 0 {
-		text += ", " + phrase.Percent(t.share())
+		text += ", " + humanize.Percent(t.share())
 	}
 	return rule.Reported(n, t.measure.what, text)
 }

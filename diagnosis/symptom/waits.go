@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -49,8 +49,8 @@ func findWaits(v *rule.View) []model.Finding {
 	if main.Lock != "" || !threads.Works(main.State) { // else they may be the load, and not its victims
 		f.Blame.Clients = clients
 	}
-	f.Title = fmt.Sprintf("%s on %s %s waited %s", phrase.Count(clients, "client"), names(v, f.Nodes),
-		phrase.Agree(clients, "has", "have"), phrase.Span(main.Longest))
+	f.Title = fmt.Sprintf("%s on %s %s waited %s", humanize.Count(clients, "client"), names(v, f.Nodes),
+		humanize.Agree(clients, "has", "have"), humanize.Span(main.Longest))
 	alike := len(main.Clients)
 	if main.Lock == "" { // a lock is on one node, but a state can be the same on all
 		alike = inState[main.State]
@@ -193,7 +193,7 @@ func waitsFor(n *model.Node, s *threads.Stall) string {
 	switch held := threads.Behind(n, s.Holder); {
 	case s.Holder == 0:
 	case !s.Inferred && held < len(s.Clients):
-		text += fmt.Sprintf("; thread %d blocks %s of them", s.Holder, phrase.Int(int64(held)))
+		text += fmt.Sprintf("; thread %d blocks %s of them", s.Holder, humanize.Int(int64(held)))
 	case !s.Inferred:
 		text += fmt.Sprintf(" that thread %d holds", s.Holder)
 	case s.Lock == model.LockRow:
@@ -204,7 +204,7 @@ func waitsFor(n *model.Node, s *threads.Stall) string {
 
 func stallEvidence(n *model.Node, s *threads.Stall) []model.Evidence {
 	out := []model.Evidence{
-		rule.Reported(n, "waiting", phrase.Count(len(s.Clients), "client")+" "+waitsFor(n, s)),
+		rule.Reported(n, "waiting", humanize.Count(len(s.Clients), "client")+" "+waitsFor(n, s)),
 		rule.Reported(n, "longest wait", rule.DraftThread(s.Clients[0])),
 	}
 	holder := n.Process(s.Holder)

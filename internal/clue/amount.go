@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Amount writes a count for people: 36,912, or 235 million.
@@ -17,5 +17,5 @@ func Amount[N int64 | float64](count N) string {
 	case n >= 1e7:
 		return fmt.Sprintf("%.0f million", n/1e6)
 	}
-	return strings.TrimSpace(phrase.Number(int(count), "", ""))
+	return strings.TrimSpace(humanize.Number(int(count), "", ""))
 }

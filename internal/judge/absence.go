@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Stopped reports whether a node's host has shown that its server does not run.
@@ -99,10 +99,10 @@ func Absence(s *model.Snapshot, nodes []*model.Node) string {
 		}
 	}
 	if len(down) > 0 {
-		parts = append(parts, phrase.Some(down)+phrase.Agree(len(down), " is down", " are down"))
+		parts = append(parts, humanize.Some(down)+humanize.Agree(len(down), " is down", " are down"))
 	}
 	if len(silent) > 0 {
-		parts = append(parts, "no answer from "+phrase.Some(silent))
+		parts = append(parts, "no answer from "+humanize.Some(silent))
 	}
 	return strings.Join(parts, ", ")
 }

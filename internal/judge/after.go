@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Handover is who has the clients of a node after it has lost them.
@@ -27,7 +27,7 @@ func (h Handover) Why() string {
 	for i, u := range h.Unfit {
 		all[i] = u.Name + " (" + u.Why.String() + ")"
 	}
-	return phrase.Some(all)
+	return humanize.Some(all)
 }
 
 // Without returns the handover among all members.

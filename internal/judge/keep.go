@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Kept returns the IDs of the nodes in sight whose side is kept, and why. It returns none unless several sides are Primary.
@@ -93,7 +93,7 @@ func (s *side) senior() *model.Node {
 
 // BySeniority puts the server first that has run longest. One that was restarted thus comes last.
 func BySeniority(a, b *model.Node) int {
-	return cmp.Or(cmp.Compare(uptime(b), uptime(a)), phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+	return cmp.Or(cmp.Compare(uptime(b), uptime(a)), humanize.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 }
 
 // uptime is in whole seconds, so that all who ask at one time get the same order; 0 if the node never answered.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // AcceptLines returns the lines for config.toml that silence a finding for its subject alone, or nil if none can.
@@ -70,7 +70,7 @@ func Unmatched(limits model.Limits, findings []model.Finding, checked func(rule 
 				continue
 			}
 			line := acceptKey(rule, subject) + " in config.toml matches no finding now"
-			if nearest := phrase.Nearest(subject, present); nearest != "" {
+			if nearest := humanize.Nearest(subject, present); nearest != "" {
 				line += "; did you mean " + nearest + "?"
 			}
 			lines = append(lines, model.Printable(line, 500))

@@ -3,8 +3,8 @@ package lookup
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Gaps names what a snapshot has not seen, each thing once.
@@ -28,7 +28,7 @@ func GapsByReason(s *model.Snapshot) (joined []model.Unseen) {
 	}
 	for i, u := range joined {
 		if len(u.Nodes) > 0 && len(u.Nodes) < len(s.Nodes) {
-			joined[i].What += " on " + phrase.Some(NamesOf(s, u.Nodes))
+			joined[i].What += " on " + humanize.Some(NamesOf(s, u.Nodes))
 		}
 	}
 	return joined

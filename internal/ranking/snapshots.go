@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"math"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/topsql"
 )
 
@@ -108,7 +108,7 @@ func (s *Snapshots) notes() (notes []string) {
 		nodes.Add(text, n.Name)
 	}
 	for _, text := range nodes.Keys {
-		notes = append(notes, phrase.Some(nodes.Of[text])+": "+text+".")
+		notes = append(notes, humanize.Some(nodes.Of[text])+": "+text+".")
 	}
 	return notes
 }

@@ -10,10 +10,9 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -24,7 +23,7 @@ func (r *Ranking) Text(zone *time.Location, width int) string {
 	const examples, indent = 3, "    "
 	var out, table strings.Builder
 	for _, line := range r.heading(zone) {
-		out.WriteString(wrap.Hanging("", line, width))
+		out.WriteString(humanize.Hanging("", line, width))
 	}
 	if len(r.Statements) == 0 {
 		return out.String()
@@ -38,7 +37,7 @@ func (r *Ranking) Text(zone *time.Location, width int) string {
 	out.WriteString("\n" + rows[0])
 	for i, s := range r.Statements {
 		text := model.Printable(s.label(), 3*width)
-		out.WriteString(rows[i+1] + wrap.Hanging(indent+" ", text, width))
+		out.WriteString(rows[i+1] + humanize.Hanging(indent+" ", text, width))
 	}
 	for i, s := range r.Statements[:min(len(r.Statements), examples)] {
 		if s.Example != "" {
@@ -75,7 +74,7 @@ func (r *Ranking) Markdown(zone *time.Location) string {
 func indented(text string) string { return "    " + strings.ReplaceAll(text, "\n", "\n    ") }
 
 func (r *Ranking) heading(zone *time.Location) []string {
-	text := phrase.Count(r.Distinct, "distinct statement") + " took " + duration(model.R(r.Seconds))
+	text := humanize.Count(r.Distinct, "distinct statement") + " took " + duration(model.R(r.Seconds))
 	if r.AtLeast {
 		text = "At least " + text
 	}
@@ -107,12 +106,12 @@ var columns = []struct {
 	title string
 	cell  func(*Statement) string
 }{
-	{"share", func(s *Statement) string { return s.estimate(phrase.Percent(s.Share)) }},
+	{"share", func(s *Statement) string { return s.estimate(humanize.Percent(s.Share)) }},
 	{"+/-", func(s *Statement) string {
 		if s.Margin == 0 {
 			return unknown
 		}
-		return phrase.Percent(s.Margin)
+		return humanize.Percent(s.Margin)
 	}},
 	{"total", func(s *Statement) string { return s.estimate(duration(model.R(s.Seconds))) }},
 	{"calls", func(s *Statement) string { return s.count(s.Calls) }},
@@ -154,9 +153,9 @@ func (s *Statement) count(n model.Num) string {
 	case !n.Known:
 		return unknown
 	case s.AtLeast:
-		return ">=" + phrase.Int(n.V)
+		return ">=" + humanize.Int(n.V)
 	}
-	return phrase.Int(n.V)
+	return humanize.Int(n.V)
 }
 
 func duration(seconds model.Real) string {
@@ -168,7 +167,7 @@ func duration(seconds model.Real) string {
 	case v < 100:
 		return fmt.Sprintf("%.3gs", v)
 	}
-	return phrase.Int(int64(math.Round(seconds.V))) + "s"
+	return humanize.Int(int64(math.Round(seconds.V))) + "s"
 }
 
 func (s *Statement) label() string {
@@ -204,5 +203,5 @@ func (s *Statement) exampleTitle(index int, zone *time.Location) string {
 	if s.Schema != "" {
 		text += ", in " + s.Schema
 	}
-	return text + " (seen on " + phrase.Some(slices.Sorted(maps.Keys(s.Nodes))) + "):"
+	return text + " (seen on " + humanize.Some(slices.Sorted(maps.Keys(s.Nodes))) + "):"
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/deadlock"
-	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/process/backoff"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 )

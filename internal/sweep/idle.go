@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // leastIdle is how long a connection must have been idle to be closed.
@@ -24,7 +24,7 @@ func (s *Selector) leastIdle() time.Duration {
 }
 
 func (s *Selector) idleStep() string {
-	return "KILL CONNECTION for each that is idle for " + phrase.Span(s.leastIdle()) + " and has no transaction"
+	return "KILL CONNECTION for each that is idle for " + humanize.Span(s.leastIdle()) + " and has no transaction"
 }
 
 // addSlotEffects says what becomes of the slots in each HAProxy that leads to the nodes. HAProxy counts a session until

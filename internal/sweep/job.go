@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -160,7 +160,7 @@ func (j *Job) update(s *model.Snapshot, report Report) Status {
 	j.brake(s)
 	switch {
 	case status.Err != nil:
-		status.Text = prose.Join(status.Text, "The action fails.", model.Printable(status.Err.Error(), 300))
+		status.Text = humanize.Join(status.Text, "The action fails.", model.Printable(status.Err.Error(), 300))
 	case status.WhenPaused.Known:
 		status.Text += " The action is paused, since " + status.Worse() + "."
 	}

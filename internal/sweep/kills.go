@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Order says how long and how hard to kill. Its zero value kills all copies once.
@@ -94,18 +94,18 @@ func (k *Kills) report(s *model.Snapshot) (Report, nodeState) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	all, killed, now := k.crew.sumNodes(s), k.crew.killed, k.status.Now
-	report := Report{Count: phrase.Int(int64(killed)) + " killed", Err: all.err}
-	report.Text = phrase.Number(killed, "statement was", "statements were") + " killed."
+	report := Report{Count: humanize.Int(int64(killed)) + " killed", Err: all.err}
+	report.Text = humanize.Number(killed, "statement was", "statements were") + " killed."
 	isBack, back := copies > max(copiesBefore/4, 1), " The statement has come back."
 	if k.Idle {
-		report.Text = phrase.Number(killed, "connection was", "connections were") + " killed."
+		report.Text = humanize.Number(killed, "connection was", "connections were") + " killed."
 		isBack, back = now.Refused > 0 || HasQueue(s), " Clients are still kept out."
 	}
 	if k.crew.spared > 0 {
-		report.Text += " " + phrase.Number(k.crew.spared, "was", "were") + " spared."
+		report.Text += " " + humanize.Number(k.crew.spared, "was", "were") + " spared."
 	}
 	if all.ending > 0 {
-		report.Text += " " + phrase.Number(all.ending, "is", "are") + " still ending."
+		report.Text += " " + humanize.Number(all.ending, "is", "are") + " still ending."
 	}
 	k.cameBack.Store(isBack && now.Known && k.mayComeBack)
 	if k.cameBack.Load() {

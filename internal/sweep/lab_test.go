@@ -14,9 +14,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -55,8 +55,8 @@ func TestASweepOnARealCluster(t *testing.T) {
 		t.Errorf("want copies killed and one transaction spared, got %+v", result)
 	}
 	// The server accepts a query ID until the next statement has got its own, so a starved one lets a few through.
-	if share := score.Percent(int(hitNext.Load()), status.Killed); share > 1 {
-		score.Harm(t, "%.1f %% of the kills have hit the next statement", share)
+	if share := testkit.Percent(int(hitNext.Load()), status.Killed); share > 1 {
+		testkit.Harm(t, "%.1f %% of the kills have hit the next statement", share)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/terms"
@@ -192,7 +192,7 @@ func (all *picked) settleListed(w *sweeper, pick *Pick, read *reading, t *thread
 		pick.Gone = true
 		pick.miss(actions.Stopped, mark.Plain(mismatch.Text))
 	case protected != "":
-		pick.settle(actions.Stopped, prose.Sentence("The thread was not killed: "+protected))
+		pick.settle(actions.Stopped, humanize.Sentence("The thread was not killed: "+protected))
 	case t.spared != none:
 		pick.miss(actions.Stopped, "it is "+reasonTexts[t.spared])
 	case last:
@@ -203,7 +203,7 @@ func (all *picked) settleListed(w *sweeper, pick *Pick, read *reading, t *thread
 // NotKilled begins the outcome of a thread that no KILL has hit.
 const NotKilled = "The thread was not killed."
 
-func (p *Pick) miss(stage actions.Stage, why string) { p.settle(stage, prose.Join(NotKilled, why)) }
+func (p *Pick) miss(stage actions.Stage, why string) { p.settle(stage, humanize.Join(NotKilled, why)) }
 
 func (p *Pick) settle(stage actions.Stage, text string) {
 	p.Outcome.Stage, p.Outcome.Text = stage, text

@@ -9,13 +9,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // codeOrderedKills refuses repeated kills on a release that replicates each.
@@ -121,7 +120,7 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 		lines = append(lines, fmt.Sprintf(halves, call))
 	}
 	if slices.ContainsFunc(nodes, lookup.OrdersKills) {
-		lines = append(lines, prose.Join(inOrder, "Behind a blocked applier, the KILL may end nothing."))
+		lines = append(lines, humanize.Join(inOrder, "Behind a blocked applier, the KILL may end nothing."))
 	}
 	return lines
 }
@@ -129,13 +128,13 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 func (v *Survey) addIdleEffects(p *actions.Plan) {
 	const text = "Those idle for %s are closed, now %d of the account's %d. " +
 		"A client that uses one again gets an error."
-	risk.Add(p, fmt.Sprintf(text, phrase.Span(v.leastIdle()), v.victims, v.Connections))
+	risk.Add(p, fmt.Sprintf(text, humanize.Span(v.leastIdle()), v.victims, v.Connections))
 	risk.AddUnknown(p, IdleUnknown)
 	parts, spared := v.sparedParts()
 	if rest := v.Connections - v.victims - spared; rest > 0 {
-		parts, spared = append(parts, phrase.Number(rest, "is", "are")+" busy or from another host"), spared+rest
+		parts, spared = append(parts, humanize.Number(rest, "is", "are")+" busy or from another host"), spared+rest
 	}
-	addSpared(p, parts, phrase.Number(spared, "connection stays", "connections stay")+" open")
+	addSpared(p, parts, humanize.Number(spared, "connection stays", "connections stay")+" open")
 	if v.Origin.Session != 0 {
 		p.Effects = append(p.Effects, "The admin port of "+v.Origin.Balancer+" closes them, which frees its pool.")
 	}
@@ -153,7 +152,7 @@ func (v *Survey) sparedParts() (parts []string, total int) {
 	for why, count := range v.spared {
 		runsStatement := reason(why) == tooLong || reason(why) == otherAccount
 		if count > 0 && (!v.Idle || !runsStatement) {
-			parts, total = append(parts, phrase.Number(count, "is", "are")+" "+reasonTexts[why]), total+count
+			parts, total = append(parts, humanize.Number(count, "is", "are")+" "+reasonTexts[why]), total+count
 		}
 	}
 	return parts, total
@@ -161,7 +160,7 @@ func (v *Survey) sparedParts() (parts []string, total int) {
 
 func addSpared(p *actions.Plan, parts []string, lead string) {
 	if len(parts) > 0 {
-		p.Effects = append(p.Effects, lead+": "+phrase.And(parts)+".")
+		p.Effects = append(p.Effects, lead+": "+humanize.And(parts)+".")
 	}
 }
 
@@ -179,15 +178,15 @@ func LacksQueryIDs(n *model.Node) bool { return n.Sample.Server.Flavour != model
 func (v *Survey) whyNoVictim() string {
 	for why, count := range v.spared[:otherAccount] {
 		if count > 0 {
-			return phrase.Count(count, "thread") + " cannot be killed, since " +
-				phrase.Agree(count, "it is ", "they are ") + reasonTexts[why]
+			return humanize.Count(count, "thread") + " cannot be killed, since " +
+				humanize.Agree(count, "it is ", "they are ") + reasonTexts[why]
 		}
 	}
 	return "no thread runs it now"
 }
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
-	killed := phrase.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
+	killed := humanize.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
 	risk.Add(p, killed+". "+EndingOn(v.NodesIn(s)))
 	if v.sparesTransactions() {
 		p.Effects = append(p.Effects, "A copy inside a transaction may be other work, so only + kills it.")
@@ -195,7 +194,7 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 		v.AddRollback(p)
 	}
 	parts, spared := v.sparedParts()
-	addSpared(p, parts, phrase.Number(spared, "more copy is", "more copies are")+" left alone")
+	addSpared(p, parts, humanize.Number(spared, "more copy is", "more copies are")+" left alone")
 	if v.Writes {
 		p.Unknowns = append(p.Unknowns, InDoubt)
 	}
@@ -203,14 +202,14 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 
 // AddRollback says what the kills would roll back.
 func (v *Survey) AddRollback(p *actions.Plan) {
-	spared := " A transaction of over " + phrase.Int(v.mostRows()) + " rows is spared."
+	spared := " A transaction of over " + humanize.Int(v.mostRows()) + " rows is spared."
 	switch {
 	case v.price.unknown:
 		risk.Add(p, "InnoDB does not list all transactions, so an unknown number of rows is rolled back.")
 	case v.price.rows == 0:
 		p.Effects = append(p.Effects, "No uncommitted changes were found."+spared)
 	default:
-		risk.Add(p, phrase.Number(int(v.price.rows), "changed row is", "changed rows are")+" rolled back."+spared)
+		risk.Add(p, humanize.Number(int(v.price.rows), "changed row is", "changed rows are")+" rolled back."+spared)
 	}
 }
 
@@ -223,7 +222,7 @@ func (v *Survey) NewPlan(s *model.Snapshot, session actions.Session) *actions.Pl
 	}
 	if err := errors.Join(v.unread...); err != nil {
 		text := "the threads could not be read on " + mark.Message(model.Printable(err.Error(), 300))
-		p.Unknowns = []string{prose.Sentence(text)}
+		p.Unknowns = []string{humanize.Sentence(text)}
 		if len(v.Nodes) == 0 {
 			p.Reject(actions.NewRefusal(actions.CodeUnreachable, text))
 		}

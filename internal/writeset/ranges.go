@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Range is the seqnos from First to Last.
@@ -62,10 +62,10 @@ func (rs Ranges) Lacking(of Range) (gaps Ranges) {
 func (rs Ranges) String() string {
 	parts := make([]string, len(rs))
 	for i, r := range rs {
-		parts[i] = phrase.Int(r.First)
+		parts[i] = humanize.Int(r.First)
 		if r.Last > r.First {
-			parts[i] += " to " + phrase.Int(r.Last)
+			parts[i] += " to " + humanize.Int(r.Last)
 		}
 	}
-	return cmp.Or(phrase.Some(parts), "none")
+	return cmp.Or(humanize.Some(parts), "none")
 }

@@ -9,9 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -176,10 +175,10 @@ func (s *Summary) Finish(private bool) {
 		return cmp.Or(s.names[origin], fmt.Sprintf("%.4x", origin), "(not recorded)")
 	})
 	if s.undecoded > 0 {
-		s.Notes = append(s.Notes, "Some rows of "+phrase.Count(s.undecoded, "transaction")+" could not be decoded.")
+		s.Notes = append(s.Notes, "Some rows of "+humanize.Count(s.undecoded, "transaction")+" could not be decoded.")
 	}
 	if s.local > 0 {
-		s.Notes = append(s.Notes, "Counted, but written on this node only: "+phrase.Count(s.local, "transaction")+".")
+		s.Notes = append(s.Notes, "Counted, but written on this node only: "+humanize.Count(s.local, "transaction")+".")
 	}
 }
 
@@ -200,7 +199,7 @@ func (s *Summary) Line() string {
 		tables = append(tables, strings.TrimSpace(c.Name+" "+strings.Join(counts, " and ")))
 	}
 	if len(s.Tables) > named {
-		tables = append(tables, phrase.Count(len(s.Tables)-named, "more table"))
+		tables = append(tables, humanize.Count(len(s.Tables)-named, "more table"))
 	}
 	return s.period(time.Local) + "; " + strings.Join(tables, ", ")
 }
@@ -208,7 +207,7 @@ func (s *Summary) Line() string {
 func (s *Summary) period(zone *time.Location) string {
 	from, to := s.From.In(zone).Format(time.DateTime), s.To.In(zone).Format(time.DateTime)
 	to = strings.TrimPrefix(to, from[:len(time.DateOnly)+1])
-	return phrase.Count(s.Transactions, "transaction") + ", " + from + " to " + to
+	return humanize.Count(s.Transactions, "transaction") + ", " + from + " to " + to
 }
 
 // coverage says which seqnos were read. That the oldest are gone is usual, and must not read like damage.
@@ -232,7 +231,7 @@ func (s *Summary) Text(zone *time.Location, width int) string {
 	}
 	var out strings.Builder
 	for _, line := range append([]string{title, s.coverage()}, s.Notes...) {
-		out.WriteString(wrap.Hanging("", line, width))
+		out.WriteString(humanize.Hanging("", line, width))
 	}
 	for i, list := range [][]*Count{s.Nodes, s.Tables, s.Statements} {
 		if len(list) > 0 {
@@ -240,8 +239,8 @@ func (s *Summary) Text(zone *time.Location, width int) string {
 				[]string{"written on", "table", "statement"}[i])
 		}
 		for _, c := range list[:min(len(list), listed)] {
-			label := fmt.Sprintf(format, c.Transactions, c.Inserted, c.Updated, c.Deleted, phrase.Bytes(int64(c.Bytes)))
-			out.WriteString(wrap.Hanging(label, model.Printable(sqltext.Brief(c.Name), 3*max(width-figures, 1)), width))
+			label := fmt.Sprintf(format, c.Transactions, c.Inserted, c.Updated, c.Deleted, humanize.Bytes(int64(c.Bytes)))
+			out.WriteString(humanize.Hanging(label, model.Printable(sqltext.Brief(c.Name), 3*max(width-figures, 1)), width))
 		}
 		if len(list) > listed {
 			fmt.Fprintf(&out, "%*sand %d more\n", figures, "", len(list)-listed)
@@ -262,6 +261,6 @@ func (s *Summary) writeLargest(out *strings.Builder, zone *time.Location, width 
 			seqno = "after " + seqno
 		}
 		label := fmt.Sprintf(format, seqno, t.Rows, t.At.In(zone).Format(time.DateTime))
-		out.WriteString(wrap.Hanging(label, string(t.Operation)+" "+t.Table, width))
+		out.WriteString(humanize.Hanging(label, string(t.Operation)+" "+t.Table, width))
 	}
 }

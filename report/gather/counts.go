@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/schema/rowcount"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/schema"
 )
@@ -59,7 +59,7 @@ func (v *Survey) lastCounts(seen []rowcount.Seen) (out []schema.Count) {
 			out = append(out, schema.Count{Node: v.Servers[i].Name, Rows: counts.Last()})
 		}
 	}
-	slices.SortFunc(out, func(a, b schema.Count) int { return phrase.CompareNatural(a.Node, b.Node) })
+	slices.SortFunc(out, func(a, b schema.Count) int { return humanize.CompareNatural(a.Node, b.Node) })
 	return out
 }
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/servers"
@@ -73,7 +73,7 @@ func (v *Survey) notePrepared(ctx context.Context, out *report.Checked) {
 		if err == nil && s.info().Flavour == model.FlavourMariaDB && calls > negligible*status["Uptime"] {
 			out.Gaps = append(out.Gaps, report.Gap{
 				What: "the cost of prepared statements on " + s.Name,
-				Why:  "MariaDB has no digests of their " + phrase.Int(calls) + " calls; galeratop top samples them",
+				Why:  "MariaDB has no digests of their " + humanize.Int(calls) + " calls; galeratop top samples them",
 			})
 		}
 	}

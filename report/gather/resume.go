@@ -3,7 +3,7 @@ package gather
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/report"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/schema"
 )
@@ -180,7 +180,7 @@ func (v *Survey) readCommonScope(ctx context.Context, out *report.Checked) {
 	s.Hidden = err != nil || !has.Has("SELECT")
 	if lacks := slices.DeleteFunc([]string{"SHOW VIEW", "TRIGGER", "EVENT"}, has.Has); len(lacks) > 0 {
 		out.Gaps = append(out.Gaps, report.Gap{
-			What: "views, triggers and events that the account may not see", Why: "it lacks " + phrase.And(lacks),
+			What: "views, triggers and events that the account may not see", Why: "it lacks " + humanize.And(lacks),
 			Grant: "GRANT " + strings.Join(lacks, ", ") + " ON *.*", Checks: []string{"definer-gone", "event-twice", schema.Differs},
 		})
 	}
@@ -191,7 +191,7 @@ func (v *Survey) readCommonScope(ctx context.Context, out *report.Checked) {
 // indexStatsSpan returns the shortest time for which a server has counted index reads, or 0 if one does not.
 func (v *Survey) indexStatsSpan(ctx context.Context, out *report.Checked) time.Duration {
 	if len(v.Unreachable) > 0 {
-		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: phrase.Some(v.Unreachable) + " did not answer", Checks: []string{"unused-index"}})
+		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: humanize.Some(v.Unreachable) + " did not answer", Checks: []string{"unused-index"}})
 		return 0
 	}
 	least := time.Duration(0)
@@ -215,7 +215,7 @@ func (v *Survey) indexStatsSpan(ctx context.Context, out *report.Checked) time.D
 		}
 	}
 	if least < schema.MinIndexStatsSpan {
-		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: "not all servers have been counting for " + phrase.Roughly(schema.MinIndexStatsSpan), Checks: []string{"unused-index"}})
+		out.Gaps = append(out.Gaps, report.Gap{What: "which indexes are unused", Why: "not all servers have been counting for " + humanize.Roughly(schema.MinIndexStatsSpan), Checks: []string{"unused-index"}})
 	}
 	return least
 }

@@ -7,9 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/servers"
@@ -88,7 +88,7 @@ func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *re
 		why = cmp.Or(why, c.Host.SST.Unknown)
 	}
 	if what != nil {
-		out.Gaps = append(out.Gaps, report.Gap{What: phrase.And(what) + " on " + s.Name, Why: why, Checks: checks})
+		out.Gaps = append(out.Gaps, report.Gap{What: humanize.And(what) + " on " + s.Name, Why: why, Checks: checks})
 	}
 }
 

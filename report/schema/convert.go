@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // The server's limits, in characters of four bytes.
@@ -80,10 +80,10 @@ func (t *Table) conversionEffects(collation string) (out []string) {
 		}
 	}
 	if larger != nil {
-		out = append(out, "The statement turns "+phrase.Some(larger)+". To keep a type, MODIFY the column instead.")
+		out = append(out, "The statement turns "+humanize.Some(larger)+". To keep a type, MODIFY the column instead.")
 	}
 	if others != nil {
-		out = append(out, "It also gives its collation to "+phrase.Some(others)+".")
+		out = append(out, "It also gives its collation to "+humanize.Some(others)+".")
 	}
 	return out
 }

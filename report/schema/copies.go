@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -134,7 +134,7 @@ func compared(s *indexedScope, all []Copy, o object, shapes []string) *fault {
 		return nil
 	}
 	subject := strings.ToUpper(o.kind[:1]) + o.kind[1:] + " " + s.qualified(o.name)
-	f.Object, f.Title = o.name, fmt.Sprintf("%s is different on %s", subject, phrase.And(odd))
+	f.Object, f.Title = o.name, fmt.Sprintf("%s is different on %s", subject, humanize.And(odd))
 	if len(shapes) == 2 {
 		f.Title = fmt.Sprintf("%s differs between %s and %s", subject, all[0].Node, all[1].Node)
 	}
@@ -173,5 +173,5 @@ func difference(shape, usual string) string {
 	if len(out) == 0 {
 		return "the order of its columns differs"
 	}
-	return phrase.Some(out)
+	return humanize.Some(out)
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -34,7 +34,7 @@ func notReplicated(s *indexedScope, t *Table) []fault {
 	var counts []string
 	for _, c := range t.Counts {
 		f.Evidence = append(f.Evidence, check.Fact(c.Node, "rows", model.N(c.Rows).Text()))
-		counts = append(counts, phrase.Int(c.Rows)+" on "+c.Node)
+		counts = append(counts, humanize.Int(c.Rows)+" on "+c.Node)
 	}
 	if len(counts) == 0 {
 		f.Evidence = append(f.Evidence, check.Fact(s.Node, "rows", t.Rows.Text()))

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -72,7 +72,7 @@ func unused(s *indexedScope, t *Table) []fault {
 			continue
 		}
 		f := fault{
-			Object: t.Name + "." + x.Name, Title: fmt.Sprintf("Index %s of %s was not used on any node for %s", x.Name, s.qualified(t.Name), phrase.Roughly(s.IndexStatsSpan)),
+			Object: t.Name + "." + x.Name, Title: fmt.Sprintf("Index %s of %s was not used on any node for %s", x.Name, s.qualified(t.Name), humanize.Roughly(s.IndexStatsSpan)),
 			Evidence: []model.Evidence{check.Fact("", "reads on all nodes", "0"), check.Fact(s.Node, x.Name, columnList(x))},
 			Do:       []string{"Hide it from queries first. If nothing gets slower over a month, drop it."},
 			Cost:     "It is quick, and quickly undone.",
@@ -116,8 +116,8 @@ func heavy(s *indexedScope, t *Table) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: t.Name, Title: fmt.Sprintf("%s has %s of indexes for %s of data", s.qualified(t.Name), phrase.Bytes(t.Secondary.V), phrase.Bytes(t.Data.V)),
-		Evidence: []model.Evidence{check.Fact(s.Node, "indexes", phrase.Int(int64(len(t.Indexes))))},
+		Object: t.Name, Title: fmt.Sprintf("%s has %s of indexes for %s of data", s.qualified(t.Name), humanize.Bytes(t.Secondary.V), humanize.Bytes(t.Data.V)),
+		Evidence: []model.Evidence{check.Fact(s.Node, "indexes", humanize.Int(int64(len(t.Indexes))))},
 		Do:       []string{"Look for unused indexes on it."},
 	}}
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -133,9 +133,9 @@ func idsRunOut(s *indexedScope, t *Table) []fault {
 	f := fault{
 		Object: t.Name,
 		Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left",
-			phrase.Percent(min(used/most, 1)), s.qualified(t.Name), clue.Amount(max(most-used, 0)/float64(stride))),
+			humanize.Percent(min(used/most, 1)), s.qualified(t.Name), clue.Amount(max(most-used, 0)/float64(stride))),
 		Evidence: []model.Evidence{
-			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Text()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", phrase.Int(stride)),
+			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Text()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", humanize.Int(stride)),
 		},
 		Do: []string{"Enlarge the column in time, and every column that refers to it. Foreign keys have to be dropped first, and added again."},
 	}

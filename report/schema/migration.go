@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -72,7 +72,7 @@ func mysqlCollations(s *indexedScope) (out []fault) {
 		out = append(out, fault{
 			Object: collation, Level: s.migrationLevel(),
 			Title:    s.Name + " uses " + collation + ", which " + lacks,
-			Evidence: []model.Evidence{check.Fact(s.OnMySQL.Node, "tables", phrase.Some(names))},
+			Evidence: []model.Evidence{check.Fact(s.OnMySQL.Node, "tables", humanize.Some(names))},
 			Do: []string{
 				"If you move to MariaDB, take a release whose SHOW COLLATION lists it.",
 				"Or use one that both have, such as utf8mb4_unicode_520_ci, for the tables and for all connections.",

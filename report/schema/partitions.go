@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -59,7 +59,7 @@ func partitionsEnd(s *indexedScope, t *Table) []fault {
 		f.Do = []string{"Split " + t.Partitions[n-1].Name + " with REORGANIZE PARTITION while it is small."}
 	case !end.After(s.Now):
 		f.Level = model.LevelCritical
-		f.Title = fmt.Sprintf("The last partition of %s ended %s ago: newer rows are rejected", s.qualified(t.Name), phrase.Roughly(s.Now.Sub(end)))
+		f.Title = fmt.Sprintf("The last partition of %s ended %s ago: newer rows are rejected", s.qualified(t.Name), humanize.Roughly(s.Now.Sub(end)))
 		if s.Now.Sub(end) > archived {
 			f.Level = model.LevelNotice
 			f.Do = []string{"If nothing is written to it any more, nothing is wrong. Otherwise add partitions, and a job that keeps adding them."}

@@ -3,8 +3,8 @@ package schema
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -83,8 +83,8 @@ func eventTwice(s *indexedScope) []fault {
 			continue
 		}
 		out = append(out, fault{
-			Object: p.Name, Title: "Event " + s.qualified(p.Name) + " runs on " + phrase.And(on),
-			Evidence: []model.Evidence{check.Fact("", "enabled on", phrase.And(on))},
+			Object: p.Name, Title: "Event " + s.qualified(p.Name) + " runs on " + humanize.And(on),
+			Evidence: []model.Evidence{check.Fact("", "enabled on", humanize.And(on))},
 			Do:       []string{"Run it on one node only: set event_scheduler=OFF on the others, in their option files too."},
 		})
 	}

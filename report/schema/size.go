@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -21,15 +21,15 @@ func (t *Table) RebuildTime() time.Duration {
 
 // rebuildCost describes the impact of a statement that copies the table.
 func (s *indexedScope) rebuildCost(t *Table) string {
-	size := "It rebuilds the table, " + phrase.Bytes(t.bytes())
+	size := "It rebuilds the table, " + humanize.Bytes(t.bytes())
 	took := t.RebuildTime()
 	switch {
 	case took < 2*time.Second:
 		return size + "."
 	case !s.Cluster:
-		return fmt.Sprintf("%s: about %s.", size, phrase.Roughly(took))
+		return fmt.Sprintf("%s: about %s.", size, humanize.Roughly(took))
 	}
-	return fmt.Sprintf("%s. Run directly, it keeps all nodes from committing for about %s; an online schema change tool avoids that.", size, phrase.Roughly(took))
+	return fmt.Sprintf("%s. Run directly, it keeps all nodes from committing for about %s; an online schema change tool avoids that.", size, humanize.Roughly(took))
 }
 
 // Reporting thresholds.
@@ -62,8 +62,8 @@ func longAlters(s *indexedScope, t *Table) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: t.Name, Title: fmt.Sprintf("An ALTER that rebuilds %s stops all writes for about %s", s.qualified(t.Name), phrase.Roughly(took)),
-		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "size", phrase.Bytes(t.bytes()))},
+		Object: t.Name, Title: fmt.Sprintf("An ALTER that rebuilds %s stops all writes for about %s", s.qualified(t.Name), humanize.Roughly(took)),
+		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "size", humanize.Bytes(t.bytes()))},
 		Do:       []string{"Change it with an online schema change tool, or prefer changes that the server makes in place (ALGORITHM=INSTANT)."},
 	}}
 }
@@ -73,8 +73,8 @@ func longRows(s *indexedScope, t *Table) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: t.Name, Title: fmt.Sprintf("Rows of %s take %s on average", s.qualified(t.Name), phrase.Bytes(t.Data.V/t.Rows.V)),
-		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "data", phrase.Bytes(t.Data.V))},
+		Object: t.Name, Title: fmt.Sprintf("Rows of %s take %s on average", s.qualified(t.Name), humanize.Bytes(t.Data.V/t.Rows.V)),
+		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "data", humanize.Bytes(t.Data.V))},
 		Do:       []string{"Keep files outside the database, or write and delete such rows in small transactions."},
 	}}
 }

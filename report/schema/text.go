@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -59,7 +59,7 @@ func mixedCollations(s *indexedScope) []fault {
 			Do: []string{"Convert the smaller tables to the collation of the largest."},
 		}
 		for collation, tables := range by {
-			f.Evidence = append(f.Evidence, check.Fact(s.Node, collation, phrase.Some(tables)))
+			f.Evidence = append(f.Evidence, check.Fact(s.Node, collation, humanize.Some(tables)))
 		}
 		slices.SortFunc(f.Evidence, func(a, b model.Evidence) int { return cmp.Compare(a.Variable, b.Variable) })
 		out = append(out, f)
@@ -83,8 +83,8 @@ func narrowText(s *indexedScope, t *Table) []fault {
 		return nil
 	}
 	f := fault{
-		Object: t.Name, Title: s.qualified(t.Name) + " stores text as " + phrase.And(sets),
-		Evidence: []model.Evidence{check.Fact(s.Node, "columns", phrase.Some(columns))},
+		Object: t.Name, Title: s.qualified(t.Name) + " stores text as " + humanize.And(sets),
+		Evidence: []model.Evidence{check.Fact(s.Node, "columns", humanize.Some(columns))},
 		Do:       []string{"Convert it together with the tables that it is joined with. If text was stored in a different character set than the column's, repair it first."},
 	}
 	if instead := s.conversionObstacle(t); instead != "" {

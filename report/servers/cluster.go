@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -38,8 +38,8 @@ func fewAppliers(s *Server) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: s.Node, Title: fmt.Sprintf("%s has %s for write-sets of which %.0f could be applied at once", s.Node, phrase.Count(int(has.V), "applier"), could),
-		Evidence: []model.Evidence{check.Fact(s.Node, "writers paused", phrase.Percent(paused)), check.Fact(s.Node, "wsrep_flow_control_sent", s.Status["wsrep_flow_control_sent"])},
+		Object: s.Node, Title: fmt.Sprintf("%s has %s for write-sets of which %.0f could be applied at once", s.Node, humanize.Count(int(has.V), "applier"), could),
+		Evidence: []model.Evidence{check.Fact(s.Node, "writers paused", humanize.Percent(paused)), check.Fact(s.Node, "wsrep_flow_control_sent", s.Status["wsrep_flow_control_sent"])},
 		Do:       []string{"If its host has idle cores, double wsrep_slave_threads (MySQL: wsrep_applier_threads), and watch the flow control."},
 	}}
 }

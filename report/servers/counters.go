@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -157,9 +157,9 @@ func redoLog(s *Server) []fault {
 	}
 	holds := time.Duration(float64(size) / rate.V * float64(time.Second))
 	return []fault{{
-		Object: s.Node, Title: fmt.Sprintf("The redo log of %s holds %s of writes", s.Node, phrase.Roughly(holds)),
-		Evidence: []model.Evidence{check.Fact(s.Node, "redo log", phrase.Bytes(size)), check.Fact(s.Node, "average written per hour", phrase.Bytes(int64(rate.V*3600)))},
-		Do:       []string{"Make it " + phrase.Bytes(int64(rate.V*3600*1.5)) + " in the option files of all nodes (innodb_log_file_size; innodb_redo_log_capacity on MySQL 8)."},
+		Object: s.Node, Title: fmt.Sprintf("The redo log of %s holds %s of writes", s.Node, humanize.Roughly(holds)),
+		Evidence: []model.Evidence{check.Fact(s.Node, "redo log", humanize.Bytes(size)), check.Fact(s.Node, "average written per hour", humanize.Bytes(int64(rate.V*3600)))},
+		Do:       []string{"Make it " + humanize.Bytes(int64(rate.V*3600*1.5)) + " in the option files of all nodes (innodb_log_file_size; innodb_redo_log_capacity on MySQL 8)."},
 	}}
 }
 
@@ -172,8 +172,8 @@ func bufferPool(s *Server) []fault {
 	return []fault{{
 		Object: s.Node, Title: fmt.Sprintf("%s reads %.0f pages a second from disk", s.Node, reads.V),
 		Evidence: []model.Evidence{
-			check.Fact(s.Node, "of all pages that were read", phrase.Percent(reads.V/requests.V)),
-			check.Fact(s.Node, "innodb_buffer_pool_size", phrase.Bytes(s.variable("innodb_buffer_pool_size").Or(0))),
+			check.Fact(s.Node, "of all pages that were read", humanize.Percent(reads.V/requests.V)),
+			check.Fact(s.Node, "innodb_buffer_pool_size", humanize.Bytes(s.variable("innodb_buffer_pool_size").Or(0))),
 		},
 		Do: []string{"Raise innodb_buffer_pool_size if the host has memory to spare, and look for statements that scan whole tables."},
 	}}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -77,7 +77,7 @@ func memoryShort(s *Server) []fault {
 		return nil
 	}
 	return []fault{{
-		Object: s.Node, Title: fmt.Sprintf("The buffers of %s can take %s; its host has %s", s.Node, phrase.Bytes(needs.V), phrase.Bytes(s.Host.Memory.Value)),
+		Object: s.Node, Title: fmt.Sprintf("The buffers of %s can take %s; its host has %s", s.Node, humanize.Bytes(needs.V), humanize.Bytes(s.Host.Memory.Value)),
 		Evidence: s.evidence("Max_used_connections", "innodb_buffer_pool_size"),
 		Do:       []string{"Lower innodb_buffer_pool_size or the per-connection buffers (sort, join, read), or add memory."},
 	}}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -60,7 +60,7 @@ var QueryChecks = []check.Check[[]Query]{
 				return nil
 			}
 			return &fault{
-				Title: fmt.Sprintf("A statement takes %s of all statement time and reads %d rows per call without an index", phrase.Percent(q.Share), q.Examined/max(q.Calls, 1)),
+				Title: fmt.Sprintf("A statement takes %s of all statement time and reads %d rows per call without an index", humanize.Percent(q.Share), q.Examined/max(q.Calls, 1)),
 				Do:    []string{"Check its plan in Top queries, and add an index for its WHERE clause."},
 			}
 		}),
@@ -125,7 +125,7 @@ func perQuery(look func(*Query) *fault) func([]Query) []fault {
 			if f := look(q); f != nil {
 				f.Object = q.Schema + ": " + q.Text
 				f.Evidence = []model.Evidence{
-					check.Fact("", "statement", q.Text), check.Fact("", "calls", phrase.Int(q.Calls)), check.Fact("", "average", q.Average().Round(time.Millisecond/10).String()),
+					check.Fact("", "statement", q.Text), check.Fact("", "calls", humanize.Int(q.Calls)), check.Fact("", "average", q.Average().Round(time.Millisecond/10).String()),
 				}
 				out = append(out, *f)
 			}

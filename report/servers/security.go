@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
@@ -74,7 +74,7 @@ func certificateEnds(s *Server) []fault {
 		return nil
 	}
 	f := fault{
-		Object: s.Node, Title: fmt.Sprintf("The certificate of %s expires in %s", s.Node, phrase.Roughly(end.Sub(s.Now))),
+		Object: s.Node, Title: fmt.Sprintf("The certificate of %s expires in %s", s.Node, humanize.Roughly(end.Sub(s.Now))),
 		Evidence: []model.Evidence{check.Fact(s.Node, "Ssl_server_not_after", text)},
 		Do:       []string{"Replace it on every node, then run FLUSH SSL there (MySQL: ALTER INSTANCE RELOAD TLS)."},
 	}
@@ -82,7 +82,7 @@ func certificateEnds(s *Server) []fault {
 		f.Level = model.LevelCritical
 	}
 	if end.Before(s.Now) {
-		f.Title = fmt.Sprintf("The certificate of %s expired %s ago", s.Node, phrase.Roughly(s.Now.Sub(end)))
+		f.Title = fmt.Sprintf("The certificate of %s expired %s ago", s.Node, humanize.Roughly(s.Now.Sub(end)))
 	}
 	return []fault{f}
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -235,7 +235,7 @@ func Restarts(n *model.Node) string {
 	if n.Pod == nil || n.Pod.Restarts == 0 {
 		return ""
 	}
-	return phrase.Count(n.Pod.Restarts, "restart")
+	return humanize.Count(n.Pod.Restarts, "restart")
 }
 
 // Absence returns why and for how long a node has been unreachable, or "".

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -145,7 +145,7 @@ func (e *Env) BoxTitle(c *model.Component, detail int) string {
 	}
 	size := "? members"
 	if c.Size.Known {
-		size = phrase.Count(int(c.Size.V), "member")
+		size = humanize.Count(int(c.Size.V), "member")
 	}
 	title := kind + " " + e.G.Dot + " " + size
 	if name := e.ClusterOf(c); name != "" {
@@ -173,7 +173,7 @@ func tolerance(crashes int) string {
 	if crashes == 0 {
 		return "cannot lose a node"
 	}
-	return "can lose " + phrase.Count(crashes, "node")
+	return "can lose " + humanize.Count(crashes, "node")
 }
 
 // DetailLevels is the number of box layouts. From longest to shortest: crash tolerance and every member's state;

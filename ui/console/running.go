@@ -11,7 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -216,7 +216,7 @@ func (r *Running) Summary() string {
 	if len(r.Steps) == 1 && (!r.Over || result == "") {
 		result = r.Steps[0].Text
 	}
-	return prose.Join(title, result)
+	return humanize.Join(title, result)
 }
 
 // StageStyle returns the style for a stage.

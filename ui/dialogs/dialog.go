@@ -3,13 +3,13 @@ package dialogs
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/prose"
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/model"
 )
 
 // proposal is an action awaiting confirmation. Its plan is rebuilt with every
@@ -254,7 +254,7 @@ func (m *DialogMode) leaveRefused(s *console.Console, k tea.KeyPressMsg, why str
 		return
 	}
 	if k.String() != "X" || m.Plan == nil || m.Plan.Action != "kill-query" {
-		m.Leave(s, prose.Join("Nothing was run.", s.RedactPlan(why)))
+		m.Leave(s, humanize.Join("Nothing was run.", s.RedactPlan(why)))
 		return
 	}
 	s.Mode = m.under

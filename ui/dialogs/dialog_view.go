@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/terminal/form"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/box"
@@ -74,12 +74,12 @@ func (m *DialogMode) label(e *console.Env, b *box.Box) {
 	if m.Plan.OnHost() || len(m.Plan.Places) > 0 {
 		noun = "command"
 	}
-	b.Hint = phrase.Count(len(m.Plan.Steps), noun)
+	b.Hint = humanize.Count(len(m.Plan.Steps), noun)
 	if len(m.Plan.Steps) != m.InitialSteps {
 		b.Hint += fmt.Sprintf(" (%d when this opened)", m.InitialSteps)
 	}
 	if len(m.Plan.Checks) > 0 {
-		b.Hint += " and " + phrase.Count(len(m.Plan.Checks), "check")
+		b.Hint += " and " + humanize.Count(len(m.Plan.Checks), "check")
 	}
 	if !m.listAll {
 		b.Hint = "Tab shows " + b.Hint

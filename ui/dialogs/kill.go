@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -315,7 +316,7 @@ func (k *killProposal) About(e *console.Env) (lines []string) {
 		lines = append(lines, text)
 	}
 	if rest := len(k.shown) - most; rest > 0 {
-		lines = append(lines, "and "+phrase.Count(rest, "other statement"))
+		lines = append(lines, "and "+humanize.Count(rest, "other statement"))
 	}
 	return lines
 }

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -89,7 +90,7 @@ func (p *limitProposal) choices() (labels []string, chosen *int) {
 		return nil, &p.choice
 	}
 	for _, limit := range p.survey.Limits() {
-		labels = append(labels, phrase.Count(int(limit), "connection"))
+		labels = append(labels, humanize.Count(int(limit), "connection"))
 	}
 	return labels, &p.choice
 }
@@ -112,7 +113,7 @@ func (p *limitProposal) About(e *console.Env) (lines []string) {
 		lines = append(lines, "No other statement of it was seen, but short ones are easily missed. "+
 			"If the whole application uses this account, the limit shuts it out.")
 	case len(others) > othersShown:
-		lines = append(lines, "and "+phrase.Count(len(others)-othersShown, "more statement"))
+		lines = append(lines, "and "+humanize.Count(len(others)-othersShown, "more statement"))
 	}
 	if len(p.byHand) > 0 {
 		lines = append(lines, "An administrator can set the limit, on any node:")

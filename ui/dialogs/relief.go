@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -33,11 +33,11 @@ func relief(s *console.Console, r *console.Running) (draw.Style, string) {
 	}
 	switch since := now.At.Sub(r.Until); {
 	case since > 0 && writes.V > 0 && !writesStall(now):
-		return s.St.Ok, "Writes go on again: " + phrase.Int(max(int64(writes.V), 1)) + " a second."
+		return s.St.Ok, "Writes go on again: " + humanize.Int(max(int64(writes.V), 1)) + " a second."
 	case since < settles:
 		return s.St.Dim, "Watching whether writes go on."
 	case writesStall(now):
-		return s.St.Crit, "Writes still stall " + phrase.Span(since) + " later. The verdict says why."
+		return s.St.Crit, "Writes still stall " + humanize.Span(since) + " later. The verdict says why."
 	case !writes.Known:
 		return s.St.Warn, "Whether writes go on is unknown: no Synced node reports its commits."
 	}
@@ -67,10 +67,10 @@ func (m *RunMode) waitersRelief(s *console.Console) (draw.Style, string) {
 	}
 	switch {
 	case left == 0:
-		return s.St.Ok, "No client waits any more. " + phrase.Number(len(waiters), "client was", "clients were") + " waiting."
+		return s.St.Ok, "No client waits any more. " + humanize.Number(len(waiters), "client was", "clients were") + " waiting."
 	case now.At.Sub(m.Run.Until) < settles:
 		return s.St.Dim, "Watching whether the waiting clients go on."
 	}
-	return s.St.Crit, phrase.Number(left, "client still waits", "clients still wait") +
+	return s.St.Crit, humanize.Number(left, "client still waits", "clients still wait") +
 		". The verdict says why."
 }

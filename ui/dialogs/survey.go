@@ -7,11 +7,12 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -88,7 +89,7 @@ func (r surveyReply) Apply(s *console.Console) bool {
 
 func (p *looker) byHandLines(e *console.Env) (lines []string) {
 	if len(p.byHand) > 0 && !e.Privacy {
-		lines = []string{"-- y copies all " + phrase.Count(len(p.byHand), "line") + ", also those that do not fit here"}
+		lines = []string{"-- y copies all " + humanize.Count(len(p.byHand), "line") + ", also those that do not fit here"}
 	}
 	for _, sql := range p.byHand {
 		if e.Privacy {

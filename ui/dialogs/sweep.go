@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/ui/console"
@@ -207,7 +208,7 @@ func digestLines(e *console.Env, all []balancer.Digest) (lines []string) {
 		lines = append(lines, formText(e, d.Text, twoLines)+"  (digest "+d.ID+")")
 	}
 	if rest := len(all) - shown; rest > 0 {
-		lines = append(lines, "and "+phrase.Count(rest, "other digest"))
+		lines = append(lines, "and "+humanize.Count(rest, "other digest"))
 	}
 	return lines
 }
@@ -227,7 +228,7 @@ func selectorLines(e *console.Env, v *sweep.Survey) (lines []string) {
 		lines = append(lines, formText(e, form, oneLine))
 	}
 	if rest := len(v.Shapes) - shown; rest > 0 {
-		lines = append(lines, "and "+phrase.Count(rest, "other statement"))
+		lines = append(lines, "and "+humanize.Count(rest, "other statement"))
 	}
 	return lines
 }

@@ -8,12 +8,13 @@ import (
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -111,10 +112,10 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 		head.Words(e.St.Warn, "Too many match for a rule. x kills all copies of the last statement, and asks first.")
 	}
 	if w.Spared > 0 {
-		head.Words(e.St.Warn, "Left running: "+phrase.Count(w.Spared, "statement")+" too long to check against this rule.")
+		head.Words(e.St.Warn, "Left running: "+humanize.Count(w.Spared, "statement")+" too long to check against this rule.")
 	}
 	if count := w.inCalls(s.Present()); count > 0 {
-		head.Words(e.St.Warn, "Left running: "+phrase.Count(count, "statement")+" that may be inside a stored procedure.")
+		head.Words(e.St.Warn, "Left running: "+humanize.Count(count, "statement")+" that may be inside a stored procedure.")
 	}
 	head.Gap()
 	return append(head.Lines(), m.Window(m.list(e, w, width), max(1, height-head.Height()))...)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 )
 
 func TestACopiedStatementIsTheSameAndHoldsNoCommandOfTheClient(t *testing.T) {

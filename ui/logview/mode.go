@@ -7,8 +7,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
@@ -280,5 +280,5 @@ func (m *mode) copyLines(s *console.Console, chosen []int) tea.Cmd {
 		s.Notify("no line to copy")
 		return nil
 	}
-	return clipboard.Copy(s, phrase.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
+	return clipboard.Copy(s, humanize.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
 }

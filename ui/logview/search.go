@@ -5,7 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -66,7 +66,7 @@ func (m *mode) findMatch(e *console.Env, from, step int) int {
 func lower(text string) string {
 	out := []byte(text)
 	for i, c := range out {
-		out[i] = phrase.Lower(c)
+		out[i] = humanize.Lower(c)
 	}
 	return string(out)
 }

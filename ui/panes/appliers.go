@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -43,18 +43,18 @@ func eachApplier(e *console.Env, all []model.Worker) []draw.Fact {
 	facts := make([]draw.Fact, 0, maxAppliersListed+1)
 	for i, w := range all {
 		if i == maxAppliersListed {
-			facts = append(facts, e.Plain("others", phrase.Int(int64(len(all)-i))+", the busiest "+draw.Percent(busiest(all[i:]))+" busy"))
+			facts = append(facts, e.Plain("others", humanize.Int(int64(len(all)-i))+", the busiest "+draw.Percent(busiest(all[i:]))+" busy"))
 			break
 		}
 		text, st := draw.Percent(w.Busy)+" busy", e.St.Text
 		if w.Retries > 0 {
-			text += "; tried " + phrase.Count(int(w.Retries), "time") + " before"
+			text += "; tried " + humanize.Count(int(w.Retries), "time") + " before"
 			st = e.St.Warn
 		}
 		if !strings.HasPrefix(w.State, workerStates[0]) && w.State != "" {
 			text += "; " + e.State(w.State)
 		}
-		facts = append(facts, draw.Fact{Name: "applier " + phrase.Int(w.ID), Value: text, St: st})
+		facts = append(facts, draw.Fact{Name: "applier " + humanize.Int(w.ID), Value: text, St: st})
 	}
 	return facts
 }
@@ -87,7 +87,7 @@ func appliersByState(e *console.Env, s *model.Sample) string {
 	}
 	states := slices.SortedFunc(maps.Keys(count), func(a, b string) int { return cmp.Or(cmp.Compare(count[b], count[a]), cmp.Compare(a, b)) })
 	for i, state := range states {
-		states[i] = phrase.Int(int64(count[state])) + " " + cmp.Or(e.State(state), "working") + ", for " + draw.Duration(longest[state])
+		states[i] = humanize.Int(int64(count[state])) + " " + cmp.Or(e.State(state), "working") + ", for " + draw.Duration(longest[state])
 	}
 	return strings.Join(states, "; ")
 }

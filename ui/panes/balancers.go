@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/topology"
@@ -83,7 +83,7 @@ func backendFact(e *console.Env, of *model.Balancer, b *model.Backend) draw.Fact
 	}
 	parts := []string{state}
 	if b.Connections.Known {
-		parts = append(parts, phrase.Count(int(b.Connections.V), "client"))
+		parts = append(parts, humanize.Count(int(b.Connections.V), "client"))
 	}
 	if b.Backup {
 		parts = append(parts, "a backup")

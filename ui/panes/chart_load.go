@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue/activity"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/bands"
@@ -71,7 +71,7 @@ func coresOf(e *console.Env, width int) (cores float64, of string) {
 }
 
 func (c *loadChart) coresLabel() string {
-	return strings.TrimPrefix(c.of+": "+phrase.Count(int(math.Ceil(c.cores)), "core"), ": ")
+	return strings.TrimPrefix(c.of+": "+humanize.Count(int(math.Ceil(c.cores)), "core"), ": ")
 }
 
 func (c *loadChart) title(width int) string {

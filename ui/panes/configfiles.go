@@ -3,13 +3,13 @@ package panes
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/access"
-	"github.com/galeratop/galeratop/ui/console"
-
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
 // filesMsg carries the contents of the option files.
@@ -46,7 +46,7 @@ func (read filesMsg) Apply(s *console.Console) bool {
 			failed = append(failed, n.Name+": "+r.Options.Unknown)
 		}
 	}
-	if s.Message = "compared with the option files of " + phrase.Count(len(read)-len(failed), "node"); len(failed) > 0 {
+	if s.Message = "compared with the option files of " + humanize.Count(len(read)-len(failed), "node"); len(failed) > 0 {
 		s.Message += "; not read: " + model.Printable(strings.Join(failed, "; "), 300)
 	}
 	s.Pane().Refresh()

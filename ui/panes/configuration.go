@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -240,7 +240,7 @@ func (p *Configuration) emptyText() string {
 }
 
 func (p *Configuration) allClearText() string {
-	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), phrase.Count(p.reachableNodes(), "node"))
+	return fmt.Sprintf("No unwanted differences, nothing dangerous: %d settings compared on %s.", len(p.List.All), humanize.Count(p.reachableNodes(), "node"))
 }
 
 func (p *Configuration) reachableNodes() int {
@@ -261,7 +261,7 @@ func (p *Configuration) rule(width int) string {
 	}
 	note := p.List.Window()
 	if n := p.List.Unseen; n > 0 && len(p.List.Rows) > 0 {
-		note = strings.TrimPrefix(fmt.Sprintf("%s, %s, < >", note, phrase.Count(n, "more node")), ", ")
+		note = strings.TrimPrefix(fmt.Sprintf("%s, %s, < >", note, humanize.Count(n, "more node")), ", ")
 	}
 	return p.e.Rule(width, "Configuration", detail, note, p.e.St.Dim)
 }

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -72,7 +72,7 @@ func (p *flowControl) noCulpritLines(width int) []string {
 	case share.V >= pausedWarn:
 		text, st = "Writers are paused, but no reachable node is asking for it.", e.St.Crit
 		if silent := unreachableMembers(e); len(silent) > 0 {
-			text += " " + phrase.And(silent) + " " + phrase.Agree(len(silent), "is a member but does", "are members but do") + " not answer: look there first."
+			text += " " + humanize.And(silent) + " " + humanize.Agree(len(silent), "is a member but does", "are members but do") + " not answer: look there first."
 		} else {
 			text += " A member not visible from here may be asking, or one that asked is stuck."
 		}

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -226,7 +226,7 @@ func remembered(n *model.Node) string {
 	if !n.Up() || !n.Status().Uptime.Known {
 		return ""
 	}
-	ago := func(d time.Duration) string { return phrase.Roughly(d) + " ago" }
+	ago := func(d time.Duration) string { return humanize.Roughly(d) + " ago" }
 	up, slow := time.Duration(n.Status().Uptime.V)*time.Second, &n.Sample.Slow
 	text := "started " + ago(up)
 	if v := slow.View; v != nil && v.Known {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -45,7 +45,7 @@ func (p *flowControl) headroom(width, height int) []string {
 		l.Meter(st, e.St.Dim, n.share, meterWidth).Put(e.St.Text, "  longest queue "+draw.Short(n.peak))
 		l.Put(e.St.Dim, ", pauses all at "+draw.Rate(n.flow.Limit))
 		if asked := n.Status().FCSent.V; asked > 0 {
-			l.Put(e.St.Dim, "; has asked "+phrase.Count(int(asked), "time"))
+			l.Put(e.St.Dim, "; has asked "+humanize.Count(int(asked), "time"))
 		}
 		lines = append(lines, l.String())
 	}

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -101,7 +101,7 @@ func applierLines(e *console.Env, n *flowRow, width, height int) []string {
 	note := ""
 	if room := height - 1; len(all) > room {
 		slices.SortStableFunc(working, func(a, b threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
-		note = phrase.Int(int64(len(all)-room)) + " more"
+		note = humanize.Int(int64(len(all)-room)) + " more"
 		all = append(working, slices.DeleteFunc(all, func(t threads.Thread) bool { return !rests(&t) })...)[:room]
 	}
 	lines := []string{e.Rule(width, title, detail, note, e.St.Dim)}

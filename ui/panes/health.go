@@ -10,8 +10,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -199,7 +199,7 @@ func (p *health) fill(lines []string, width, height int) []string {
 }
 
 func (p *health) rule(width int) string {
-	return p.e.Rule(width, "Health", p.Count(p.e, phrase.Count(len(p.List.All), "finding")), "", p.e.St.Dim)
+	return p.e.Rule(width, "Health", p.Count(p.e, humanize.Count(len(p.List.All), "finding")), "", p.e.St.Dim)
 }
 
 // checks renders one line per check with its progress or result.

@@ -5,8 +5,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/box"
@@ -90,7 +90,7 @@ func (m checkedMsg) Apply(s *console.Console) bool {
 			v.Level = max(v.Level, m.found.Findings[i].Level)
 		}
 		if n := len(m.found.Findings); n > 0 {
-			v.Text += "; " + phrase.Count(n, "finding") + " in Health"
+			v.Text += "; " + humanize.Count(n, "finding") + " in Health"
 		}
 	}
 	s.Checked = append(s.Checked, v)

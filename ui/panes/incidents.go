@@ -6,9 +6,9 @@ import (
 	"sort"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // incidentGap is the margin before and after an incident. Causes and after-effects within it belong to the incident.
@@ -94,7 +94,7 @@ func (x incident) fold(rows []eventRow) []eventRow {
 	for _, v := range hidden {
 		v.incidentStart = began
 	}
-	lead := phrase.Count(len(hidden), "event") + " in " + phrase.Span(lasted) + "; "
+	lead := humanize.Count(len(hidden), "event") + " in " + humanize.Span(lasted) + "; "
 	return append([]eventRow{{model.Event{
 		At: began, Kind: model.EventIncident, Level: worst.Peak, Nodes: worst.Nodes, Lasted: lasted,
 		Text: lead + worst.Text, Marks: mark.Shift(worst.Marks, len(lead)),

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/topology"
@@ -39,7 +39,7 @@ func sourceSection(e *console.Env, l *model.Source) draw.Section {
 		e.Plain("account", e.User(l.User)+map[model.Flag]string{model.On: ", with TLS", model.Off: ", without TLS"}[l.Encrypted]),
 	}}
 	if l.Retried.V > 0 {
-		s.Facts = append(s.Facts, e.Plain("retried", phrase.Count(int(l.Retried.V), "transaction")+", after a deadlock or a lock wait timeout"))
+		s.Facts = append(s.Facts, e.Plain("retried", humanize.Count(int(l.Retried.V), "transaction")+", after a deadlock or a lock wait timeout"))
 	}
 	if l.Filtered {
 		s.Facts = append(s.Facts, draw.Fact{Name: "filters", Value: l.Filters, St: e.St.Warn})
@@ -56,7 +56,7 @@ func sourceSection(e *console.Env, l *model.Source) draw.Section {
 	}{{"receive error", l.IOError}, {"apply error", l.SQLError}} {
 		if f.err.Code != 0 {
 			s.Facts = append(s.Facts, draw.Fact{
-				Name: f.name, Value: phrase.Int(f.err.Code) + ": " + e.RedactError(f.err.Text),
+				Name: f.name, Value: humanize.Int(f.err.Code) + ": " + e.RedactError(f.err.Text),
 				St: e.St.Crit, NoTruncate: true,
 			})
 		}
@@ -135,7 +135,7 @@ func unwatchedSection(e *console.Env, n *model.Node) draw.Section {
 		s.Facts = append(s.Facts, draw.Fact{Name: r.Name, Value: c.String(), St: c.St})
 	}
 	if rest := e.Snap.Unwatched(n) - len(unmet); rest > 0 {
-		s.Facts = append(s.Facts, e.Plain("connected", phrase.Count(rest, "replica")+" not watched here: give galeratop their addresses too"))
+		s.Facts = append(s.Facts, e.Plain("connected", humanize.Count(rest, "replica")+" not watched here: give galeratop their addresses too"))
 		if r := n.Sample.Slow.Registry; r != nil && r.Grant != "" {
 			s.Facts = append(s.Facts, e.Plain("to find them", "grant "+r.Grant))
 		}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -172,7 +172,7 @@ func (m *nodeMatrix) summary() string {
 	for i, n := range odd {
 		name, text, st := m.pointTo(n), n.cond.Word, n.cond.St
 		if rows := p.outliers.nodes[n.ID]; rows > 0 {
-			text, st = "differs in "+phrase.Count(rows, "row"), markedStyle(e, st)
+			text, st = "differs in "+humanize.Count(rows, "row"), markedStyle(e, st)
 		}
 		if rest := fmt.Sprintf("and %d more (d)", len(odd)-i); i > 0 && l.Left() < draw.Cells(name+text+rest)+4 {
 			return l.Put(e.St.Dim, rest).String()
@@ -215,11 +215,11 @@ func (m *nodeMatrix) heading(s *factSection, selected bool) string {
 		return l.Fill(e.St.Border, e.G.Rule, l.Left()).String()
 	case m.hidden[s] == 0:
 	case len(differing) > 0:
-		l.Put(e.St.Warn, fmt.Sprintf("%d %s ", len(differing), phrase.Agree(len(differing), "differs", "differ")))
+		l.Put(e.St.Warn, fmt.Sprintf("%d %s ", len(differing), humanize.Agree(len(differing), "differs", "differ")))
 	case m.hidden[s] < len(all):
 		l.Put(e.St.Dim, fmt.Sprintf("%d more ", m.hidden[s]))
 	default:
-		l.Put(e.St.Dim, phrase.Count(len(all), "row")+" ")
+		l.Put(e.St.Dim, humanize.Count(len(all), "row")+" ")
 	}
 	for i, n := range m.visible() {
 		if text, st := m.headingNote(s, differing, n); text != "" {
@@ -323,7 +323,7 @@ func (m *nodeMatrix) outOfSight(above, below []matrixLine) string {
 		if len(lines) == 0 {
 			return
 		}
-		l.Fill("", " ", 1).Put(e.St.Notice, symbol+" "+phrase.Count(len(lines), "more line")+", "+key)
+		l.Fill("", " ", 1).Put(e.St.Notice, symbol+" "+humanize.Count(len(lines), "more line")+", "+key)
 		if odd := slices.DeleteFunc(slices.Clone(lines), func(l matrixLine) bool { return m.p.outliers.facts[l.fact] == 0 }); len(odd) > 0 {
 			l.Put(e.St.Warn, fmt.Sprintf(" %s %d", differsMark(e), len(odd)))
 		}

@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/topology"
@@ -55,7 +55,7 @@ func nodeRows(e *console.Env) []nodeRow {
 }
 
 // nodeOrder compares names in natural order: node2 before node10.
-func nodeOrder(a, b *nodeRow) int { return phrase.CompareNatural(a.Name, b.Name) }
+func nodeOrder(a, b *nodeRow) int { return humanize.CompareNatural(a.Name, b.Name) }
 
 // newNodeTable returns the Overview's node table.
 func newNodeTable(e *console.Env) *table.Table[nodeRow] {

@@ -3,8 +3,8 @@ package panes
 import (
 	"strconv"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -43,7 +43,7 @@ func newShortTable(e *console.Env, rough func() bool) *table.Table[load] {
 // label returns the only name, or how many there are.
 func (s sightings) label(noun string, show func(string) string) string {
 	if len(s) > 1 {
-		return phrase.Count(len(s), noun)
+		return humanize.Count(len(s), noun)
 	}
 	for name := range s {
 		return show(name)

@@ -6,8 +6,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -110,7 +110,7 @@ func (m *settingPrompt) Body(s *console.Console, width, height int) []string {
 	room := max(1, height-len(lines)-6)
 	for i, n := range s.Present().Nodes {
 		if i == room-1 && len(s.Present().Nodes) > room {
-			put(e.St.Dim, phrase.Count(len(s.Present().Nodes)-i, "more node"))
+			put(e.St.Dim, humanize.Count(len(s.Present().Nodes)-i, "more node"))
 			break
 		}
 		lines = append(lines, m.valueLine(s, n, width))

@@ -3,10 +3,10 @@ package panes
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/topology"
 )
@@ -58,7 +58,7 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 		if c.Quorum == nil || c.Quorum.Vote(n.ID) == nil {
 			continue
 		}
-		weight := phrase.Int(c.Quorum.Vote(n.ID).Weight) + " of " + phrase.Int(c.Quorum.Total)
+		weight := humanize.Int(c.Quorum.Vote(n.ID).Weight) + " of " + humanize.Int(c.Quorum.Total)
 		if c.Quorum.Assumed {
 			weight += ", assuming 1 where it is unknown"
 		}

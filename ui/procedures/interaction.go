@@ -5,18 +5,18 @@ import (
 	"slices"
 	"strings"
 
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
-
-	"charm.land/bubbles/v2/key"
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/internal/box"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // interaction is the prompt and the keys that the current step offers.
@@ -162,7 +162,7 @@ func forTypedAnswer(q *steps.Question) interaction {
 	case q.Need == steps.NeedGo:
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
 	case q.Need == steps.NeedSide:
-		prompt = capital(q.Text) + " (" + phrase.Or(q.Answers) + ") and Enter:"
+		prompt = capital(q.Text) + " (" + humanize.Or(q.Answers) + ") and Enter:"
 	case q.Words == "":
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter:"
 	case q.Dead && len(q.Answers) > 0: // the one that stands for all

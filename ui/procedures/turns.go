@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -24,7 +24,7 @@ func (w *Walkthrough) progress(m *steps.Move) string {
 		}
 	}
 	if !begun {
-		return phrase.Count(len(m.Turns), "server")
+		return humanize.Count(len(m.Turns), "server")
 	}
 	return fmt.Sprintf("%d of %d done", over, len(m.Turns))
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -140,7 +140,7 @@ func lossLines(e *console.Env, p *console.Page, m *steps.Move) *console.Page {
 	if slices.Equal(m.Lost, []string{risk.None}) {
 		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, risk.None)
 	}
-	return p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, prose.Join(losses(m)...))
+	return p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, humanize.Join(losses(m)...))
 }
 
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.

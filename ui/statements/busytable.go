@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue/activity"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -220,9 +220,9 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 			Cell: func(b *BusyRow) (string, draw.Style) {
 				switch {
 				case b.Waiters > 0 && b.Idle():
-					return "blocks " + phrase.Count(b.Waiters, "thread") + ", " + idleHolder(&b.Thread), e.St.Crit
+					return "blocks " + humanize.Count(b.Waiters, "thread") + ", " + idleHolder(&b.Thread), e.St.Crit
 				case b.Waiters > 0:
-					return "blocks " + phrase.Count(b.Waiters, "thread") + ": " + e.Query(b.Query), e.St.Crit
+					return "blocks " + humanize.Count(b.Waiters, "thread") + ": " + e.Query(b.Query), e.St.Crit
 				case b.Idle() && threads.OpenTransaction(b.Node, b.ID) == nil:
 					return "idle, and may hold a lock", e.St.Warn
 				case b.Idle():

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -103,7 +103,7 @@ func (c *conflicts) view(e *console.Env, width int) []string {
 	}
 	lines = append(lines, c.clues(e, width)...)
 	if clients := c.abortedClients(e); len(clients) > 0 {
-		lines = e.AppendProse(lines, e.St.Text, "Aborted or killed at this moment: "+phrase.Some(clients), width)
+		lines = e.AppendProse(lines, e.St.Text, "Aborted or killed at this moment: "+humanize.Some(clients), width)
 	}
 	lines = e.AppendProse(lines, e.St.Dim, "What to do: send the writes of these tables to one node. "+
 		"Clients get error 1213 as for a deadlock, "+
@@ -128,7 +128,7 @@ func putLost(e *console.Env, l *draw.Line, what string, rate model.Real, total m
 func (c *conflicts) clues(e *console.Env, width int) (lines []string) {
 	if len(c.suspects) == 0 {
 		if tables := sharedTables(e.Snap); c.rate > 0 && len(tables) > 0 {
-			return e.AppendProse(nil, e.St.Text, "Written on several nodes now: "+phrase.Some(tables), width)
+			return e.AppendProse(nil, e.St.Text, "Written on several nodes now: "+humanize.Some(tables), width)
 		}
 		return nil
 	}

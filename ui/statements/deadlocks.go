@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -150,17 +150,17 @@ func sumDeadlocks(s *model.Snapshot) (sum deadlockTotals) {
 }
 
 func (t deadlockTotals) String() string {
-	text := phrase.Int(t.total) + " since the servers started"
+	text := humanize.Int(t.total) + " since the servers started"
 	switch {
 	case t.total == 0 && (!t.known || t.partial):
 		return "unknown"
 	case t.total == 0:
 		return "none since the servers started"
 	case t.partial:
-		text = "at least " + phrase.Int(t.total) + " in all"
+		text = "at least " + humanize.Int(t.total) + " in all"
 	}
 	if t.recent > 0 {
-		return phrase.Int(t.recent) + " in the last " + phrase.Span(t.span) + ", " + text
+		return humanize.Int(t.recent) + " in the last " + humanize.Span(t.span) + ", " + text
 	}
 	return text
 }
@@ -168,7 +168,7 @@ func (t deadlockTotals) String() string {
 // deadlockGaps returns what the list lacks, and why.
 func deadlockGaps(e *console.Env, totals deadlockTotals) (gaps []string) {
 	if totals.missed > 0 {
-		gaps = append(gaps, phrase.Int(totals.missed)+" more were counted but not seen: InnoDB describes only its latest")
+		gaps = append(gaps, humanize.Int(totals.missed)+" more were counted but not seen: InnoDB describes only its latest")
 	}
 	var reasons lists.Groups[string, string]
 	for _, n := range e.Snap.Nodes {
@@ -177,7 +177,7 @@ func deadlockGaps(e *console.Env, totals deadlockTotals) (gaps []string) {
 		}
 	}
 	for _, reason := range reasons.Keys {
-		gaps = append(gaps, phrase.Some(reasons.Of[reason])+": "+reason)
+		gaps = append(gaps, humanize.Some(reasons.Of[reason])+": "+reason)
 	}
 	return gaps
 }

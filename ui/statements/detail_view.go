@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -66,7 +66,7 @@ func (d *detail) head(e *console.Env, width int) []string {
 		what.Facts = append(what.Facts, draw.Fact{Name: "blocked by", Value: d.blocker(e, w), St: e.St.Warn})
 	}
 	if d.blocks > 0 {
-		what.Facts = append(what.Facts, draw.Fact{Name: "blocks", Value: phrase.Count(d.blocks, "thread"), St: e.St.Warn})
+		what.Facts = append(what.Facts, draw.Fact{Name: "blocks", Value: humanize.Count(d.blocks, "thread"), St: e.St.Warn})
 	}
 	return what.Lines(e.Kit, width)
 }

@@ -6,8 +6,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/table"
@@ -125,7 +125,7 @@ func (p *Locks) switchKey() console.Action {
 // lostNow says what is being lost, for the pane's first line.
 func (p *Locks) lostNow() (text string) {
 	if p.totals.recent > 0 {
-		text += "; " + phrase.Count(int(p.totals.recent), "deadlock") + " in the last " + phrase.Span(p.totals.span)
+		text += "; " + humanize.Count(int(p.totals.recent), "deadlock") + " in the last " + humanize.Span(p.totals.span)
 	}
 	if p.conflicts.rate > 0 {
 		text += "; conflicts between nodes"

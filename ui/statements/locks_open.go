@@ -3,7 +3,7 @@ package statements
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/table"
@@ -35,7 +35,7 @@ func (p *Locks) appendOpen(lines []string, width, height int) []string {
 	if len(list.Rows) == 0 {
 		return append(lines, p.e.Rule(width, "Open transactions", "none seen at this refresh", "", ""))
 	}
-	detail := phrase.Int(int64(len(list.Rows))) + ", the oldest first"
+	detail := humanize.Int(int64(len(list.Rows))) + ", the oldest first"
 	lines = append(lines, p.e.Rule(width, "Open transactions", detail, "Queries (4) can kill them", p.e.St.Dim))
 	return list.Append(lines, p.e.Kit, width, height-1-list.Spare(height-1))
 }

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -249,7 +249,7 @@ func (p *Locks) head(width int) string {
 		detail = "unknown"
 	}
 	if n := len(p.trees); n > 0 {
-		detail = fmt.Sprintf("%s, %s", phrase.Number(p.waiting, "thread waits", "threads wait"), phrase.Count(n, "root"))
+		detail = fmt.Sprintf("%s, %s", humanize.Number(p.waiting, "thread waits", "threads wait"), humanize.Count(n, "root"))
 	}
 	detail += p.lostNow()
 	if f := p.List.Filter; f != nil {
@@ -346,7 +346,7 @@ func (p *Locks) Preview(width, height int) []string {
 	say(e.St.Text, r.client(e))
 	if r.Trx != nil {
 		say(e.St.Text, fmt.Sprintf("transaction open for %s, %s changed, %s locked",
-			draw.Duration(r.Trx.Age), phrase.Count(int(r.Trx.Modified), "row"), clue.Amount(r.Trx.Locked)))
+			draw.Duration(r.Trx.Age), humanize.Count(int(r.Trx.Modified), "row"), clue.Amount(r.Trx.Locked)))
 	}
 	say(e.St.Text, r.howItWaits())
 	switch {

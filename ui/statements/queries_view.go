@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -132,8 +132,8 @@ func (q *Queries) View(width, height int) []string {
 		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Warn, warning).String())
 	}
 	if from := slices.Sorted(slices.Values(q.counts.colleagues)); len(from) > 0 && !q.ShowSystem && height > 4 {
-		text := phrase.Count(len(from), "connection") + " of other galeratops, from " +
-			phrase.Some(slices.Compact(from)) + ": I lists them"
+		text := humanize.Count(len(from), "connection") + " of other galeratops, from " +
+			humanize.Some(slices.Compact(from)) + ": I lists them"
 		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Dim, text).String())
 	}
 	if q.grouped() {
@@ -155,9 +155,9 @@ func (q *Queries) View(width, height int) []string {
 func (q *Queries) remark() string {
 	switch r := &q.counts; {
 	case r.queued > 0:
-		return phrase.Number(r.queued, "more is", "more are") + " blocked by the threads above: o lists all."
+		return humanize.Number(r.queued, "more is", "more are") + " blocked by the threads above: o lists all."
 	case r.clients > 0:
-		return phrase.Count(r.clients, "more idle client") + ": i lists all."
+		return humanize.Count(r.clients, "more idle client") + ": i lists all."
 	case len(q.List.Rows) > 0 || q.List.Filter != nil:
 		return ""
 	case r.nodes == 0 || q.warning() != "":
@@ -252,7 +252,7 @@ func (q *Queries) Title() string {
 	case f != nil:
 		return fmt.Sprintf("Queries%s: %d of %d match %s%s", of, len(q.List.Rows), q.counts.candidates, q.e.FilterText(f), behind)
 	}
-	return fmt.Sprintf("Queries%s: %d %s on %s%s", of, shown, what, phrase.Count(q.counts.nodes, "node"), behind)
+	return fmt.Sprintf("Queries%s: %d %s on %s%s", of, shown, what, humanize.Count(q.counts.nodes, "node"), behind)
 }
 
 const digestTitleWidth = 44
@@ -264,7 +264,7 @@ func (q *Queries) warning() string {
 		parts = append(parts, fmt.Sprintf("about %d more are running: only the longest are listed", q.counts.unread))
 	}
 	if q.counts.cut > 0 && q.List.Filter != nil {
-		parts = append(parts, "the filter sees only the start of "+phrase.Count(q.counts.cut, "long statement"))
+		parts = append(parts, "the filter sees only the start of "+humanize.Count(q.counts.cut, "long statement"))
 	}
 	if len(q.counts.own) > 0 {
 		text := "only own threads on " + strings.Join(q.counts.own, ", ")

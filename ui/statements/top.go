@@ -8,8 +8,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/topsql"
@@ -167,7 +167,7 @@ func (p *top) rule(width int) string {
 	if p.ahead {
 		detail = "still updating while the screen is frozen; " + detail
 	}
-	return p.e.Rule(width, "Top queries", detail, p.Count(p.e, phrase.Count(len(p.List.All), "statement")), p.e.St.Dim)
+	return p.e.Rule(width, "Top queries", detail, p.Count(p.e, humanize.Count(len(p.List.All), "statement")), p.e.St.Dim)
 }
 
 const maxNodesNamed = 1

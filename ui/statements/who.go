@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -142,7 +142,7 @@ func hostName(e *console.Env, host string) string {
 func (p *who) View(width, height int) []string {
 	e := p.e
 	period := "time and rows over the last " + draw.Interval(topsql.Window)
-	count := p.Count(e, phrase.Count(len(p.List.All), p.by.String()))
+	count := p.Count(e, humanize.Count(len(p.List.All), p.by.String()))
 	lines := []string{e.Rule(width, "Top queries by "+p.by.String(), period, count, e.St.Dim)}
 	for _, s := range p.sources() {
 		lines = e.AppendWrapped(lines, s.st, s.text, width)
@@ -179,6 +179,6 @@ func (p *who) nodes(g *topsql.Group, width, height int) []string {
 	list.Columns[0].Title = "node"
 	list.Columns[0].Cell = func(n *topsql.Group) (string, draw.Style) { return n.All.Node, p.e.St.Accent }
 	list.Set(rows)
-	head := p.e.Rule(width, whoName(p.e, p.by, g.Who), "on "+phrase.Count(len(rows), "node"), "", "")
+	head := p.e.Rule(width, whoName(p.e, p.by, g.Who), "on "+humanize.Count(len(rows), "node"), "", "")
 	return list.Append([]string{head}, p.e.Kit, width, height-1)
 }

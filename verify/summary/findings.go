@@ -3,8 +3,8 @@ package summary
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/verify"
 )
 
@@ -18,7 +18,7 @@ func Line(r *verify.Result) string {
 	}
 	text := verdictText(r)
 	if len(out) > 0 {
-		text = "without " + phrase.And(out) + ": " + text
+		text = "without " + humanize.And(out) + ": " + text
 	}
 	if r.Hidden {
 		text += "; the account may not see all tables"
@@ -59,13 +59,13 @@ func Findings(r *verify.Result) []model.Finding {
 			f.Evidence = append(f.Evidence, model.Evidence{Variable: "row", Value: rowText(&t.Examples[j], t.Differing == 0)})
 		}
 		for _, c := range t.Counts {
-			f.Evidence = append(f.Evidence, model.Evidence{Node: c.Server, Variable: "rows", Value: phrase.Int(c.Rows)})
+			f.Evidence = append(f.Evidence, model.Evidence{Node: c.Server, Variable: "rows", Value: humanize.Int(c.Rows)})
 		}
 		if len(t.Counts) > 0 {
 			f.Title, f.Do, f.Nodes = countText(t), countRemedy, nil
 		}
 		if t.Differing > 0 {
-			f.Title = phrase.Count(t.Differing, "row") + " of " + t.Name + " " + phrase.Agree(t.Differing, "differs", "differ")
+			f.Title = humanize.Count(t.Differing, "row") + " of " + t.Name + " " + humanize.Agree(t.Differing, "differs", "differ")
 		}
 		out = append(out, f)
 	}

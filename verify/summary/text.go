@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/verify"
 )
 
@@ -47,7 +47,7 @@ func Text(cluster, state string, r *verify.Result) string {
 }
 
 func resumedText(t *verify.Resumed) string {
-	return fmt.Sprintf("%s in %s, equal when compared between %s and %s", phrase.Count(int(t.Rows), "row"), phrase.Count(t.Tables, "table"),
+	return fmt.Sprintf("%s in %s, equal when compared between %s and %s", humanize.Count(int(t.Rows), "row"), humanize.Count(t.Tables, "table"),
 		t.Began.Local().Format(time.DateTime), t.Left.Local().Format(time.DateTime))
 }
 
@@ -60,7 +60,7 @@ func missingText(tables []verify.Table) (out []string) {
 		}
 	}
 	for _, why := range reasons.Keys {
-		out = append(out, phrase.Some(reasons.Of[why])+": "+why)
+		out = append(out, humanize.Some(reasons.Of[why])+": "+why)
 	}
 	return out
 }
@@ -88,7 +88,7 @@ func withOmitted(lines []string, omitted int) []string {
 	if omitted == 0 {
 		return lines
 	}
-	return append(lines, "and "+phrase.Count(omitted, "more line")+", see --json")
+	return append(lines, "and "+humanize.Count(omitted, "more line")+", see --json")
 }
 
 // schemaText lists the differences; beyond the limit, only the first of each table.
@@ -115,30 +115,30 @@ func verdictText(r *verify.Result) string {
 	}
 	var parts []string
 	if differ > 0 {
-		parts = append(parts, "rows differ in "+phrase.Count(differ, "table"))
+		parts = append(parts, "rows differ in "+humanize.Count(differ, "table"))
 	}
 	if len(r.Schema) > 0 {
-		parts = append(parts, "the schema differs in "+phrase.Count(len(r.Schema), "place"))
+		parts = append(parts, "the schema differs in "+humanize.Count(len(r.Schema), "place"))
 	}
 	if equal > 0 || len(parts) == 0 {
-		parts = append(parts, phrase.Count(equal, "table")+" "+phrase.Agree(equal, "is", "are")+" equal")
+		parts = append(parts, humanize.Count(equal, "table")+" "+humanize.Agree(equal, "is", "are")+" equal")
 	}
 	if n := r.Incomplete(); n > 0 {
-		parts = append(parts, phrase.Count(n, "table")+" could not be compared completely")
+		parts = append(parts, humanize.Count(n, "table")+" could not be compared completely")
 	}
 	text := strings.Join(parts, ", ")
 	if r.Interrupted {
 		text = "interrupted: " + text
 	}
-	return fmt.Sprintf("%s (%s in %s)", text, phrase.Count(int(r.Rows), "row"), phrase.Span(r.Ended.Sub(r.Began)))
+	return fmt.Sprintf("%s (%s in %s)", text, humanize.Count(int(r.Rows), "row"), humanize.Span(r.Ended.Sub(r.Began)))
 }
 
 // sidesText renders sides as: 10 on db1 and db2; 12 on db3.
 func sidesText(sides []verify.Side) string {
 	parts := make([]string, len(sides))
 	for i, s := range sides {
-		if parts[i] = s.Has + " on " + phrase.And(s.Servers); s.Has == "" {
-			parts[i] = "missing on " + phrase.And(s.Servers)
+		if parts[i] = s.Has + " on " + humanize.And(s.Servers); s.Has == "" {
+			parts[i] = "missing on " + humanize.And(s.Servers)
 		}
 	}
 	return strings.Join(parts, "; ")
@@ -156,7 +156,7 @@ func rowsText(tables []verify.Table) (out []string) {
 			out = append(out, countText(t))
 			continue
 		}
-		head := t.Name + ": " + phrase.Count(t.Differing, "row")
+		head := t.Name + ": " + humanize.Count(t.Differing, "row")
 		switch {
 		case t.Differing == 0:
 			head = t.Name + ", in rows that no key can name"
@@ -206,7 +206,7 @@ func rowText(row *verify.Row, several bool) string {
 		}
 	}
 	if len(row.Cells[0].Sides) == 0 { // with privacy
-		line += ": " + sidesText(row.Sides) + "; " + phrase.Agree(len(cells), "column", "columns")
+		line += ": " + sidesText(row.Sides) + "; " + humanize.Agree(len(cells), "column", "columns")
 	} else {
 		line += ":"
 	}
@@ -257,7 +257,7 @@ func sourceCauses() []string {
 
 func sourceRemedy(r *verify.Result) []string {
 	return []string{
-		phrase.And(r.UnlikeSource) + " " + phrase.Agree(len(r.UnlikeSource), "differs", "differ") +
+		humanize.And(r.UnlikeSource) + " " + humanize.Agree(len(r.UnlikeSource), "differs", "differ") +
 			" from the source. A cluster is one copy of its source, and cannot outvote it.",
 		"Leave the source as it is. Find out why they differ, then correct the rows in the cluster.",
 	}
@@ -289,7 +289,7 @@ func copyRemedy(r *verify.Result) []string {
 	if len(r.UnlikeSource) == len(r.Outliers) {
 		from = "the source"
 	}
-	text := phrase.And(r.Outliers) + " " + phrase.Agree(len(r.Outliers), "differs", "differ") + " from " + from +
+	text := humanize.And(r.Outliers) + " " + humanize.Agree(len(r.Outliers), "differs", "differ") + " from " + from +
 		". Make sure that you need nothing that exists only there;"
 	if len(r.Outliers) == 1 {
 		return []string{text, "then give it a new copy of the data: by SST if it is a member (a in the console: Force an SST), else from its source."}
@@ -308,16 +308,16 @@ func Progress(p verify.Progress) string {
 		parts = []string{strings.TrimSpace(p.Step + " " + p.Table)}
 	}
 	if p.Of > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", p.Tables, phrase.Count(p.Of, "table")))
+		parts = append(parts, fmt.Sprintf("%d of %s", p.Tables, humanize.Count(p.Of, "table")))
 	}
 	if p.Rows > 0 && p.OfRows > 0 {
-		parts = append(parts, phrase.Percent(min(float64(p.Rows)/float64(p.OfRows), 0.99)), phrase.Count(int(p.Rate), "row")+"/s")
+		parts = append(parts, humanize.Percent(min(float64(p.Rows)/float64(p.OfRows), 0.99)), humanize.Count(int(p.Rate), "row")+"/s")
 		if left := float64(p.OfRows-p.Rows) / max(p.Rate, 1); left > 1 && p.Rows > p.OfRows/100 {
-			parts = append(parts, phrase.Span(time.Duration(left)*time.Second)+" left")
+			parts = append(parts, humanize.Span(time.Duration(left)*time.Second)+" left")
 		}
 	}
 	if p.Found > 0 {
-		parts = append(parts, phrase.Count(p.Found, "difference"))
+		parts = append(parts, humanize.Count(p.Found, "difference"))
 	}
 	return strings.Join(parts, "  ")
 }

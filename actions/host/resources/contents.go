@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // fileKinds are counted together. The first match wins.
@@ -75,7 +75,7 @@ func largest(du string, used int64) string {
 	var parts []string
 	for _, name := range slices.SortedFunc(maps.Keys(sizes), bySize) {
 		if len(parts) < shown && sizes[name] > used/smallestPart {
-			parts = append(parts, name+" "+phrase.Bytes(sizes[name]))
+			parts = append(parts, name+" "+humanize.Bytes(sizes[name]))
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
 )

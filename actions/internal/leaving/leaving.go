@@ -2,8 +2,8 @@
 package leaving
 
 import (
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Clients says what happens to the clients of a node, which have these connections.
@@ -19,18 +19,18 @@ func Quorum(rest *model.Quorum) string {
 	case rest.Crashes == 0:
 		return "The rest stays Primary, but a single crash can then cost quorum."
 	}
-	return "The rest stays Primary, and survives " + phrase.Number(rest.Crashes, "crash",
+	return "The rest stays Primary, and survives " + humanize.Number(rest.Crashes, "crash",
 		"simultaneous crashes") + "."
 }
 
 // Stopped is the result of a stop that has left these nodes Primary.
 func Stopped(stop string, rest []string) string {
-	return stop + " " + phrase.And(rest) + " " + phrase.Agree(len(rest), "is", "are") + " still Primary."
+	return stop + " " + humanize.And(rest) + " " + humanize.Agree(len(rest), "is", "are") + " still Primary."
 }
 
 // StillMember says which members have not noticed yet that a node is gone.
 func StillMember(name string, by []string) string {
-	return phrase.And(by) + " still " + phrase.Agree(len(by), "lists", "list") + " " + name + " as a member."
+	return humanize.And(by) + " still " + humanize.Agree(len(by), "lists", "list") + " " + name + " as a member."
 }
 
 // ShutdownTime is what cannot be known of any shutdown.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // The codes of refusals and failures.
@@ -109,7 +109,7 @@ func (sh *Shift) checkPools(name string, pools [][]model.Backend) actions.Check 
 		}
 	}
 	if len(lonely) > 0 { // such a pool would rule out all maintenance
-		c := actions.Require(false, text, sh.name+" is the only server of "+phrase.And(lonely)).RefusedAs(CodeLast)
+		c := actions.Require(false, text, sh.name+" is the only server of "+humanize.And(lonely)).RefusedAs(CodeLast)
 		c.Waivers = []actions.Waiver{sh.emptying(lonely...)}
 		return c
 	}
@@ -125,7 +125,7 @@ func readsUntilWriter(b model.Backend) bool { return b.ReadsUntilWriter }
 func isDoor(pool []model.Backend) bool { return len(pool) == 1 && !pool[0].ReadsUntilWriter }
 
 func (sh *Shift) emptying(pools ...string) actions.Waiver {
-	risk := "Every client of pool " + phrase.And(pools) + " hangs or fails until a node is back in it."
+	risk := "Every client of pool " + humanize.And(pools) + " hangs or fails until a node is back in it."
 	return actions.Waiver{Risk: risk, Words: "empty " + strings.Join(pools, " "), Deliberate: true}
 }
 

@@ -9,10 +9,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -51,7 +50,7 @@ func (sh *Shift) Run(ctx context.Context, r *actions.Run, index int, st *Step) a
 	}
 	r.Note = Whereabouts(x.now, sh.Node)
 	if out.Stage != actions.Done && index > 0 && index == len(r.Plan.Steps)-1 {
-		r.Note = prose.Join(out.Text, r.Note) // the summary quotes only a failure that stops other steps
+		r.Note = humanize.Join(out.Text, r.Note) // the summary quotes only a failure that stops other steps
 	}
 	out.Ran = x.ran
 	return out
@@ -244,7 +243,7 @@ func (x *execution) apply(ctx context.Context, st *Step, change balancer.Change)
 		err = c.Apply(ctx, change, st.backends)
 	}
 	if err != nil {
-		text := prose.Join("The command failed at "+st.Balancer, model.Printable(err.Error(), 300))
+		text := humanize.Join("The command failed at "+st.Balancer, model.Printable(err.Error(), 300))
 		return &actions.Outcome{Stage: actions.Wrong, Code: CodeFailed, Text: text}
 	}
 	return nil
@@ -294,7 +293,7 @@ func (x *execution) guard(ctx context.Context) *actions.Outcome {
 		}
 		if st.seen && slices.ContainsFunc(st.serversIn(b), func(be model.Backend) bool { return be.State.In() }) {
 			text := fmt.Sprintf("%s has put %s back after %s. An agent, a monitor, a reload or a person can do that.",
-				b.Name, x.name, phrase.Span(time.Since(x.changed)))
+				b.Name, x.name, humanize.Span(time.Since(x.changed)))
 			return &actions.Outcome{Stage: actions.Wrong, Code: CodePutBack, Text: text}
 		}
 	}

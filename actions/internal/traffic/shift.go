@@ -8,10 +8,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // The IDs of the actions that go through the balancers.
@@ -151,9 +151,9 @@ func (sh *Shift) inUse(b *model.Balancer) []model.Backend {
 
 func (sh *Shift) cutRest(b *model.Balancer) {
 	if sh.change == balancer.Drain {
-		about := "This is sent only if " + sh.name + " still has clients after " + phrase.Span(sh.Wait) + "."
+		about := "This is sent only if " + sh.name + " still has clients after " + humanize.Span(sh.Wait) + "."
 		if balancer.EndsDrainWithCut(b.Kind) {
-			about = "This is sent when the clients of " + sh.name + " have left, or after " + phrase.Span(sh.Wait) + "."
+			about = "This is sent when the clients of " + sh.name + " have left, or after " + humanize.Span(sh.Wait) + "."
 		}
 		sh.add(b, &Step{purpose: cutRest, backends: sh.inUse(b), About: about}, balancer.Cut)
 	}
@@ -201,7 +201,7 @@ func (sh *Shift) cutBackups(b *model.Balancer) {
 			if be.Node != sh.Node && mayYield && used {
 				spare := cmp.Or(lookup.NameOf(sh.snapshot, be.Node), be.Name)
 				about := "This is sent only if " + spare + ", as a spare, has clients after " +
-					phrase.Span(sh.Wait) + "."
+					humanize.Span(sh.Wait) + "."
 				sh.add(b, &Step{purpose: cutBackup, backends: []model.Backend{be}, About: about}, dismissal...)
 			}
 		}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Taken returns the places where the runs of a procedure took a node out, unless a run has returned it since. They come from
@@ -95,7 +95,7 @@ func StillOut(s *model.Snapshot, h *actions.History, part string) (out []string)
 			}
 		}
 		if len(at) > 0 {
-			out = append(out, n.Name+" IS STILL OUT at "+phrase.And(at)+" until someone undrains it")
+			out = append(out, n.Name+" IS STILL OUT at "+humanize.And(at)+" until someone undrains it")
 		}
 	}
 	return out

@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Effects says where new clients go, and what else the commands do.
@@ -17,7 +17,7 @@ func (sh *Shift) Effects() []string {
 	if len(sh.Steps) == 0 {
 		return nil
 	}
-	at := phrase.And(sh.told(takeOut, cutRest, giveBack))
+	at := humanize.And(sh.told(takeOut, cutRest, giveBack))
 	text := "New clients of " + at + " go to other nodes."
 	if sh.change == balancer.Return {
 		text = at + " may send clients to " + sh.name + " again, once it is Synced and has caught up."
@@ -34,19 +34,19 @@ func (sh *Shift) Risks() (out []string) {
 		out = unfitWarnings(sh.snapshot, sh.Node)
 	}
 	// The count is that of the balancers. The server may have more clients.
-	clients := "Clients that reach " + sh.name + " through " + phrase.And(sh.told(takeOut,
+	clients := "Clients that reach " + sh.name + " through " + humanize.And(sh.told(takeOut,
 		cutRest)) + " (" + sh.clients() + ")"
 	switch sh.change {
 	case balancer.Drain:
-		out = append(out, clients+" are disconnected after "+phrase.Span(sh.Wait)+", and open transactions are "+
+		out = append(out, clients+" are disconnected after "+humanize.Span(sh.Wait)+", and open transactions are "+
 			"rolled back.")
 		out = append(out, sh.writerRisks()...)
 	case balancer.Cut:
 		out = append(out, clients+" are disconnected at once, and open transactions are rolled back.")
 	}
 	if failback := sh.told(cutBackup); len(failback) > 0 {
-		out = append(out, "If the writes of "+phrase.And(failback)+" fail back, clients that stay on the backup "+
-			"make a second writer. They are disconnected after "+phrase.Span(sh.Wait)+".")
+		out = append(out, "If the writes of "+humanize.And(failback)+" fail back, clients that stay on the backup "+
+			"make a second writer. They are disconnected after "+humanize.Span(sh.Wait)+".")
 	}
 	return append(out, masterWarnings(sh.snapshot, sh.Node)...)
 }
@@ -59,7 +59,7 @@ func (sh *Shift) writerRisks() (out []string) {
 	}
 	if at := having(sh.snapshot, sh.Node, func(be model.Backend) bool { return writes(be) && be.AsksServe }); len(at) > 0 {
 		out = append(out, "If galeratop serve names the next writer sooner, all connections for writes are closed "+
-			"at "+phrase.And(at)+", also new ones on a spare.")
+			"at "+humanize.And(at)+", also new ones on a spare.")
 	}
 	return out
 }
@@ -102,7 +102,7 @@ func masterWarnings(s *model.Snapshot, node string) []string {
 	if len(keeping) == 0 {
 		return nil
 	}
-	return []string{"master_reconnection is off at " + phrase.And(keeping) + ". After each change of the Master, " +
+	return []string{"master_reconnection is off at " + humanize.And(keeping) + ". After each change of the Master, " +
 		"open sessions cannot write until their clients reconnect."}
 }
 
@@ -110,7 +110,7 @@ func masterWarnings(s *model.Snapshot, node string) []string {
 func StartRisks(s *model.Snapshot, node string, bySST bool) []string {
 	out := FailbackWarnings(s, node)
 	if back := failsBack(s, node, true); out == nil && bySST && len(back) > 0 {
-		out = []string{"If the donor is the writer of " + phrase.And(back) + ", clients may move to a backup and " +
+		out = []string{"If the donor is the writer of " + humanize.And(back) + ", clients may move to a backup and " +
 			"stay. That makes two writers until " + lookup.NameOf(s, node) + " is undrained."}
 	}
 	return append(out, masterWarnings(s, node)...)
@@ -123,7 +123,7 @@ func FailbackWarnings(s *model.Snapshot, node string) []string {
 		return nil
 	}
 	name := lookup.NameOf(s, node)
-	return []string{"If " + name + " or its donor is the preferred writer of " + phrase.And(back) + ", " +
+	return []string{"If " + name + " or its donor is the preferred writer of " + humanize.And(back) + ", " +
 		"clients may stay on the backup and make two writers. Drain " + name + " first, and undrain it afterwards."}
 }
 
@@ -133,7 +133,7 @@ func (sh *Shift) Verification() string {
 		return "Each balancer is read again until it shows the change."
 	}
 	return "The balancers are read until the clients are gone and " + sh.name + " has stayed out for " +
-		phrase.Span(holdTime) + "."
+		humanize.Span(holdTime) + "."
 }
 
 // told returns the names of the balancers that have a step with one of the purposes.
@@ -156,7 +156,7 @@ func (sh *Shift) clients() string {
 			sum += be.Connections.V
 		}
 	}
-	return phrase.Count(int(sum), "connection")
+	return humanize.Count(int(sum), "connection")
 }
 
 // having returns the names of the balancers that answer and have the node in a state that is ok.
@@ -203,7 +203,7 @@ func Whereabouts(s *model.Snapshot, node string) string {
 		{silent(s), "does", "do", "not answer"},
 	} {
 		if n := len(part.names); n > 0 {
-			parts = append(parts, phrase.And(part.names)+" "+phrase.Agree(n, part.one, part.many)+" "+part.rest+".")
+			parts = append(parts, humanize.And(part.names)+" "+humanize.Agree(n, part.one, part.many)+" "+part.rest+".")
 		}
 	}
 	return strings.Join(parts, " ")
@@ -217,11 +217,11 @@ func without(names, others []string) []string {
 func StopRisks(s *model.Snapshot, node string) (out []string) {
 	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
 	if len(active) > 0 {
-		out = append(out, lookup.NameOf(s, node)+" still gets clients from "+phrase.And(active)+", "+
+		out = append(out, lookup.NameOf(s, node)+" still gets clients from "+humanize.And(active)+", "+
 			"and new ones fail until the health checks notice. Drain it first.")
 	}
 	if unread := silent(s); len(unread) > 0 {
-		out = append(out, lookup.NameOf(s, node)+" may still get clients from "+phrase.And(unread)+", "+
+		out = append(out, lookup.NameOf(s, node)+" may still get clients from "+humanize.And(unread)+", "+
 			"which cannot be read.")
 	}
 	return slices.Concat(out, unfitWarnings(s, node), masterWarnings(s, node))

@@ -13,9 +13,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func (t *trial) paths(ctx context.Context) {
@@ -72,7 +72,7 @@ func (t *trial) cacheRoom(disk host.Part[host.Disk]) {
 	}
 	if size.V > room {
 		t.Faults = append(t.Faults, Fault{
-			Option: "gcache.size", Text: "gcache.size is " + phrase.Bytes(size.V) + ", and its file system has room for " + phrase.Bytes(room),
+			Option: "gcache.size", Text: "gcache.size is " + humanize.Bytes(size.V) + ", and its file system has room for " + humanize.Bytes(room),
 			Cure: "Lower gcache.size, or make room on the file system of " + t.dataDir + ".",
 		})
 	}

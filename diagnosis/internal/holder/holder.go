@@ -11,11 +11,11 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/job"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -154,7 +154,7 @@ func threadList(sessions []*model.Process) string {
 	for i, p := range sessions {
 		ids[i] = strconv.FormatUint(p.ID, 10)
 	}
-	return phrase.Agree(len(ids), "thread ", "threads ") + phrase.And(ids)
+	return humanize.Agree(len(ids), "thread ", "threads ") + humanize.And(ids)
 }
 
 func killClause(p *model.Process, sessions []*model.Process) string {

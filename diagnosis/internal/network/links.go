@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Blame is what some bad links have in common.
@@ -71,17 +71,17 @@ func (b *Blame) Subject(v *rule.View) string {
 	names := make([]string, 0, len(b.Links))
 	for _, l := range b.Links {
 		others := slices.DeleteFunc(l.Ends[:], func(id string) bool { return id == b.Shared })
-		names = append(names, phrase.And(lookup.MemberNames(v.Snapshot, others...)))
+		names = append(names, humanize.And(lookup.MemberNames(v.Snapshot, others...)))
 	}
 	switch {
 	case len(b.Links) == 1:
 		return "the link between " + names[0]
 	case b.Shared != "":
-		return "the links of " + lookup.MemberNames(v.Snapshot, b.Shared)[0] + " to " + phrase.Some(names)
+		return "the links of " + lookup.MemberNames(v.Snapshot, b.Shared)[0] + " to " + humanize.Some(names)
 	case len(b.Links) == 2:
 		return "the links between " + names[0] + " and between " + names[1]
 	}
-	return phrase.Count(len(b.Links), "link") + " (between " + names[0] + ", and others)"
+	return humanize.Count(len(b.Links), "link") + " (between " + names[0] + ", and others)"
 }
 
 // Fault is how to tell of a model.PeerFault.
@@ -126,5 +126,5 @@ func (b *Blame) Fault(v *rule.View) (f Fault, clause string) {
 			break
 		}
 	}
-	return f, b.Subject(v) + " " + phrase.Agree(len(b.Links), f.one, f.many)
+	return f, b.Subject(v) + " " + humanize.Agree(len(b.Links), f.one, f.many)
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -164,7 +164,7 @@ func MayLockRows(p *model.Process) bool {
 	if p.Cut || !threads.Begins(p.Query, []string{"SELECT"}) {
 		return true
 	}
-	return phrase.ContainsFold(p.Query, "for update") || phrase.ContainsFold(p.Query, " share")
+	return humanize.ContainsFold(p.Query, "for update") || humanize.ContainsFold(p.Query, " share")
 }
 
 // Lists returns how many process lists are remembered.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // freshFor is half of what is looked back on: a server says some things only once, and people arrive late.
@@ -28,7 +28,7 @@ func Inform(v *rule.View, f *model.Finding) {
 	if known := fresh(v, n, model.TroubleError); len(known) > 0 {
 		t := &known[0]
 		f.Title += "; the log of " + n.Name + " says that " + t.Meaning
-		line := phrase.Span(max(v.At.Sub(t.At), time.Second)) + " ago " + model.LogQuote + mark.LogLine(t.Line)
+		line := humanize.Span(max(v.At.Sub(t.At), time.Second)) + " ago " + model.LogQuote + mark.LogLine(t.Line)
 		quotes = append(quotes, rule.Reported(n, "error log", line))
 	}
 	for _, t := range fresh(v, n, model.TroubleUnusual) {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/cure"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Rules rank last: what is wrong now says more.
@@ -72,11 +72,11 @@ func (s series) last() *model.Trouble { return &s[len(s)-1] }
 // finding has the level of a series, and in its title how often and when.
 func (s series) finding(now time.Time, repeats int) model.Finding {
 	ago := max(now.Sub(s.last().At), time.Second)
-	f := model.Finding{Title: phrase.Span(ago) + " ago", Since: s[0].At, Timed: true}
+	f := model.Finding{Title: humanize.Span(ago) + " ago", Since: s[0].At, Timed: true}
 	if len(s) == 1 {
 		return f
 	}
-	f.Title = fmt.Sprintf("%d times in %s, last %s", len(s), phrase.Span(now.Sub(s[0].At)), f.Title)
+	f.Title = fmt.Sprintf("%d times in %s, last %s", len(s), humanize.Span(now.Sub(s[0].At)), f.Title)
 	gap := s.last().At.Sub(s[0].At) / time.Duration(len(s)-1)
 	if len(s) >= repeats && ago < max(leastQuiet, quietGaps*gap) {
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
@@ -175,11 +175,11 @@ func findUnusual(v *rule.View) (found []model.Finding) {
 }
 
 func quoteUnusual(v *rule.View, t *model.Trouble) string {
-	what := phrase.Count(t.Count, "unusual warning")
+	what := humanize.Count(t.Count, "unusual warning")
 	if t.IsError {
-		what = phrase.Count(t.Count, "unusual error")
+		what = humanize.Count(t.Count, "unusual error")
 	}
-	text := fmt.Sprintf("has %s, last %s ago; ", what, phrase.Span(max(v.At.Sub(t.At), time.Second)))
+	text := fmt.Sprintf("has %s, last %s ago; ", what, humanize.Span(max(v.At.Sub(t.At), time.Second)))
 	if t.Meaning != "" {
 		text += t.Meaning + "; "
 	}
@@ -243,7 +243,7 @@ func findRestarts(v *rule.View) []model.Finding {
 		Do:  []string{"Add --ssh: the error log shows whether that was a crash."},
 	}
 	for _, n := range young {
-		f.Evidence = append(f.Evidence, rule.Reported(n, "Uptime", phrase.Span(uptime(n))))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "Uptime", humanize.Span(uptime(n))))
 	}
 	return []model.Finding{f}
 }

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -39,7 +39,7 @@ func find(v *rule.View) (all found) {
 		all = append(all, Look(v, n).Stalls()...)
 	}
 	slices.SortStableFunc(all, func(a, b *stall.Stall) int {
-		return cmp.Or(stall.Compare(a, b), phrase.CompareNatural(a.Node.Name, b.Node.Name))
+		return cmp.Or(stall.Compare(a, b), humanize.CompareNatural(a.Node.Name, b.Node.Name))
 	})
 	return all
 }

@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // faults are in the order in which they win.
@@ -21,7 +21,7 @@ var faults = []struct {
 		return fmt.Sprintf("a packet with %d bytes of data was lost %d times, and a smaller one arrived", s.MSS, s.Retries+1)
 	}},
 	{model.PeerCongested, (*sockets.Socket).Congested, func(s *sockets.Socket) string {
-		return "round trip " + phrase.Millis(s.RTT.Seconds()) + ", fastest " + phrase.Millis(fastest(s)/1000)
+		return "round trip " + humanize.Millis(s.RTT.Seconds()) + ", fastest " + humanize.Millis(fastest(s)/1000)
 	}},
 	{model.PeerLossy, (*sockets.Socket).Lossy, func(s *sockets.Socket) string {
 		return fmt.Sprintf("%.0f of the last %.0f packets were sent again", s.RecentLost, s.RecentSent)
@@ -75,7 +75,7 @@ func (l *link) fault() (model.PeerFault, []model.Evidence) {
 
 func (l *link) evidence(end int, s *sockets.Socket, text string) model.Evidence {
 	if s.Queue > 1 { // 1 is a SYN or a FIN
-		text += "; " + phrase.Bytes(s.Queue) + " waiting"
+		text += "; " + humanize.Bytes(s.Queue) + " waiting"
 	}
 	return model.Evidence{Node: l.ends[end].node.Name, Variable: "socket to " + s.Remote.String(), Value: text}
 }

@@ -3,8 +3,8 @@ package backup
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Age returns the time since the last known backup ended.
@@ -18,7 +18,7 @@ func Age(s *model.Snapshot) (age time.Duration, known bool) {
 // Brief is for somebody who is about to give up data.
 func Brief(s *model.Snapshot) string {
 	if age, known := Age(s); known {
-		return "the last known backup is " + phrase.Roughly(age) + " old"
+		return "the last known backup is " + humanize.Roughly(age) + " old"
 	}
 	return "no backup is known"
 }
@@ -73,9 +73,9 @@ func details(s *model.Snapshot, last *model.Backup) string {
 	if n := s.Node(last.Node); n != nil {
 		node = n.Name
 	}
-	text := "ended " + phrase.Roughly(age) + " ago on " + node
+	text := "ended " + humanize.Roughly(age) + " ago on " + node
 	if last.Took > 0 {
-		text += ", after " + phrase.Span(last.Took)
+		text += ", after " + humanize.Span(last.Took)
 	}
 	if last.Incremental {
 		text += "; it is incremental, and needs the earlier ones"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Reach is whether binary logs have all writes since the last backup.
@@ -60,9 +60,9 @@ func reachOn(n *model.Node, file string) Reach {
 		return LogsOff
 	case logsOthers == model.Off && !n.WithoutGalera():
 		return LogsPartial
-	case logs == nil, file == "", series(file) != series(logs.Oldest), phrase.CompareNatural(file, logs.Newest) > 0:
+	case logs == nil, file == "", series(file) != series(logs.Oldest), humanize.CompareNatural(file, logs.Newest) > 0:
 		return ReachUnknown
-	case phrase.CompareNatural(file, logs.Oldest) < 0:
+	case humanize.CompareNatural(file, logs.Oldest) < 0:
 		return LogsPurged
 	}
 	return Reaches

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 

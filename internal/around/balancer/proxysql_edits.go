@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // A LOAD applies a whole table, with the edits that other people have not loaded yet. So for the moment of our LOAD,

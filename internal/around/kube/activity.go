@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -74,18 +74,18 @@ func (o *operatorView) beforeRecovery() (model.ManagerActivity, string) {
 	if !o.changed.IsZero() && o.now.Sub(o.changed) > patience+noticeSlack {
 		return model.ManagerStuck, "has not begun to recover, although the last pod failed " + o.ago(o.changed) + ": it may not run"
 	}
-	return model.ManagerWaiting, "waits " + phrase.Span(patience) + " for a pod to become ready, and then recovers the cluster"
+	return model.ManagerWaiting, "waits " + humanize.Span(patience) + " for a pod to become ready, and then recovers the cluster"
 }
 
 func (o *operatorView) ago(at time.Time) string {
-	return phrase.Span(max(o.now.Sub(at), time.Second)) + " ago"
+	return humanize.Span(max(o.now.Sub(at), time.Second)) + " ago"
 }
 
 // step says how far a recovery has come, by the operator's notes.
 func (o *operatorView) step() string {
 	noted := &o.Status.GaleraRecovery
 	lacking := func(in map[string]*position) string {
-		return phrase.And(slices.DeleteFunc(slices.Clone(o.pods), func(pod string) bool { return in[pod] != nil }))
+		return humanize.And(slices.DeleteFunc(slices.Clone(o.pods), func(pod string) bool { return in[pod] != nil }))
 	}
 	switch {
 	case noted.PodsRestarted:

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Where the API keeps pods and StatefulSets.
@@ -123,7 +123,7 @@ func find(ctx context.Context, k *kubectl, name string) (*workload, error) {
 	}
 	there := "it has no MariaDB, PerconaXtraDBCluster or StatefulSet of database servers at all: check the namespace and the context"
 	if len(names) > 0 {
-		there = "it has " + phrase.And(names[:min(len(names), 20)])
+		there = "it has " + humanize.And(names[:min(len(names), 20)])
 	}
 	return nil, &Error{Misconfigured, fmt.Sprintf("no cluster %s in the namespace %s of %s; %s", name, k.namespace, k.server(), there)}
 }

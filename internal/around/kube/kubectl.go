@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // callTimeout bounds one question to the API server, the login plugin included.

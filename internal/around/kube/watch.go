@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/backoff"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // A name in the person's ssh configuration may lead to any machine. So only what shows who a host is runs there, until

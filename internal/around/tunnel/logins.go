@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // Logins keeps one login to each host that it is asked for, and renews it when it ends.

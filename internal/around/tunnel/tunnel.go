@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/backoff"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/backoff"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -214,7 +214,7 @@ var (
 
 // OutsideRoutine returns a routine's statement as a client would write it, so that it can be explained.
 func OutsideRoutine(query string) string {
-	if !strings.Contains(query, variableMark) && !phrase.ContainsFold(query, "into") {
+	if !strings.Contains(query, variableMark) && !humanize.ContainsFold(query, "into") {
 		return query
 	}
 	query = variable.ReplaceAllString(query, "$1")

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Rule is the ID of the rule that warns of them.
@@ -150,11 +150,11 @@ func What(l *clue.Limit, user func(string) string) string {
 func Left(l *clue.Limit) string {
 	amount := clue.Amount[int64]
 	if l.Of == clue.Room || l.Of == clue.AddressSpace {
-		amount = phrase.Bytes
+		amount = humanize.Bytes
 	}
 	text := amount(max(l.Most-l.Used, 0)) + " of " + amount(l.Most) + " left"
 	if left, known := l.TimeLeft(); known {
-		text += ", enough for about " + phrase.Roughly(left)
+		text += ", enough for about " + humanize.Roughly(left)
 	}
 	return text
 }

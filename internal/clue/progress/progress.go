@@ -9,10 +9,10 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 var doing = map[clue.Phase]string{
@@ -31,9 +31,9 @@ func Sentence(n *model.Node) string { return n.Name + " " + doing[n.Found.Work.P
 
 // Figures returns the amount, the time left and the rate, as far as they are known.
 func Figures(w *clue.Work) []string {
-	amount := phrase.Bytes
+	amount := humanize.Bytes
 	if w.Phase == clue.CatchingUp {
-		amount = phrase.Int
+		amount = humanize.Int
 	}
 	if w.Unread {
 		return []string{"progress unknown"}
@@ -43,11 +43,11 @@ func Figures(w *clue.Work) []string {
 		all[0] += " of " + amount(w.Total)
 	}
 	if !w.Moves() {
-		return append(all, "still for "+phrase.Span(w.Still))
+		return append(all, "still for "+humanize.Span(w.Still))
 	}
 	if w.Total > w.Done {
 		left := min(float64(w.Total-w.Done)/w.Rate, model.Century.Seconds())
-		all = append(all, phrase.Span(time.Duration(left+1)*time.Second)+" left")
+		all = append(all, humanize.Span(time.Duration(left+1)*time.Second)+" left")
 	}
 	return append(all, amount(int64(w.Rate))+"/s")
 }
@@ -72,7 +72,7 @@ func describeWrites(s *model.Snapshot) string {
 	locked := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return isLocked(s, n) })
 	switch {
 	case len(locked) > 0 && len(openToWrites(s)) > 0:
-		return "no writes on " + phrase.Some(lookup.Names(locked))
+		return "no writes on " + humanize.Some(lookup.Names(locked))
 	case len(Writers(s)) > 0:
 		return "writes ok"
 	}

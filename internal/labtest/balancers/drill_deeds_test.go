@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -173,7 +173,7 @@ func (r *round) reloads() {
 // console starts one that has seen nothing yet.
 func (r *round) console() (c *actiontest.Console, stop func()) {
 	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(r.Context(), scene.Target(r.T, a, r.cluster, r.front.toml()), scene.Hosts(r.cluster),
+	w, stop, err := a.Walkthrough(r.Context(), labtest.Target(r.T, a, r.cluster, r.front.toml()), labtest.Hosts(r.cluster),
 		drillAudit(), true, 0)
 	must(r.T, err)
 	return &actiontest.Console{T: r.T, Runner: w.Runner}, stop
@@ -252,14 +252,14 @@ func (r *round) rolling(disturb func(*drillProcess)) {
 	for _, n := range r.cluster.Nodes() {
 		before = append(before, n.PID())
 	}
-	p := r.launch("rolling", &scene.Person{Words: []string{"shop"}})
+	p := r.launch("rolling", &labtest.Person{Words: []string{"shop"}})
 	if disturb != nil {
 		time.Sleep(time.Duration(3000+r.random.IntN(40_000)) * time.Millisecond)
 		disturb(p)
 	}
 	done := p.wait()
 	if p.killed {
-		p = r.launch("rolling", &scene.Person{Words: []string{"shop"}})
+		p = r.launch("rolling", &labtest.Person{Words: []string{"shop"}})
 		done = p.wait()
 	}
 	for i, n := range r.cluster.Nodes() {
@@ -275,7 +275,7 @@ func (r *round) rolling(disturb func(*drillProcess)) {
 
 func (r *round) recover() {
 	before := r.victim.PID()
-	if !r.launch("recover", &scene.Person{Side: r.others(r.victim)[0].Name, Again: 10}).wait() {
+	if !r.launch("recover", &labtest.Person{Side: r.others(r.victim)[0].Name, Again: 10}).wait() {
 		r.Error("FAILED: the cluster is not recovered")
 		return
 	}

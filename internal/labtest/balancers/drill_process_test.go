@@ -17,8 +17,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // A procedure of the drill runs in a process of its own, so that it can be killed. Its commands on hosts are run by the drill,
@@ -54,7 +54,7 @@ func runDrillOrder(text string) error {
 	if err != nil {
 		return err
 	}
-	hosts := scene.Hosts(nil)
+	hosts := labtest.Hosts(nil)
 	hosts.Transport.Through, hosts.DefaultsFile = o.callHost, func(address string) string { return o.DefaultsFiles[address] }
 	if o.Procedure == "recover" {
 		return a.Recover(ctx, target, hosts, inprocess.Recover{}, drillAudit())
@@ -78,7 +78,7 @@ func (o *drillOrder) callHost(ctx context.Context, name string, argv []string, s
 }
 
 func (r *round) serveHosts() string {
-	ctx, through := r.Context(), scene.Hosts(r.cluster).Transport.Through
+	ctx, through := r.Context(), labtest.Hosts(r.cluster).Transport.Through
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		var call hostCall
 		var stdout, stderr bytes.Buffer
@@ -101,13 +101,13 @@ func (r *round) serveHosts() string {
 type drillProcess struct {
 	*round
 	cmd    *exec.Cmd
-	person *scene.Person
+	person *labtest.Person
 	ended  chan error
 	killed bool
 }
 
-func (r *round) launch(procedure string, p *scene.Person) *drillProcess {
-	o := drillOrder{Procedure: procedure, Config: scene.Config(r.T, r.cluster, r.front.toml()), Hosts: r.serveHosts()}
+func (r *round) launch(procedure string, p *labtest.Person) *drillProcess {
+	o := drillOrder{Procedure: procedure, Config: labtest.Config(r.T, r.cluster, r.front.toml()), Hosts: r.serveHosts()}
 	o.DefaultsFiles = map[string]string{}
 	for _, n := range r.cluster.Nodes() {
 		o.DefaultsFiles[n.Address] = n.DefaultsFile
@@ -163,7 +163,7 @@ func (p *drillProcess) wait() bool {
 		text := p.person.Text()
 		waits := strings.LastIndex(text, "\nWAITING") > max(strings.LastIndex(text, "\nNEXT STEP"), strings.LastIndex(text, "\nASKED"))
 		if steps() == before && waits {
-			p.note("the person leaves at: %s", scene.LastLineAfter(text, "WAITING"))
+			p.note("the person leaves at: %s", labtest.LastLineAfter(text, "WAITING"))
 			p.person.Answers <- "q"
 		}
 		patience = 90 * time.Second

@@ -3,8 +3,8 @@ package balancers
 import (
 	"database/sql"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // drillState is what is the matter with a round's victim. undo ends that, unless it takes a recovery.
@@ -29,10 +29,10 @@ var drillStates = []drillState{
 
 func setting(name, to, back string) func(*round) func() {
 	return func(r *round) func() {
-		scene.Exec(r.T, r.victim, "SET GLOBAL "+name+" = "+to)
+		labtest.Exec(r.T, r.victim, "SET GLOBAL "+name+" = "+to)
 		return func() {
 			if r.victim.Running() {
-				scene.Exec(r.T, r.victim, "SET GLOBAL "+name+" = "+back)
+				labtest.Exec(r.T, r.victim, "SET GLOBAL "+name+" = "+back)
 			}
 		}
 	}
@@ -54,10 +54,10 @@ func (r *round) splitBrain() func() {
 	must(r.T, r.cluster.Partition(ctx, rest, []*cluster.Node{r.victim}))
 	must(r.T, rest[0].WaitStatus(ctx, "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
 	must(r.T, r.victim.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
-	scene.Exec(r.T, r.victim, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
+	labtest.Exec(r.T, r.victim, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
 	must(r.T, r.victim.WaitSynced(ctx))
-	scene.Exec(r.T, r.victim, "REPLACE INTO shop.writes VALUES (-1)")
-	scene.Exec(r.T, rest[0], "REPLACE INTO shop.writes VALUES (-2)")
+	labtest.Exec(r.T, r.victim, "REPLACE INTO shop.writes VALUES (-1)")
+	labtest.Exec(r.T, rest[0], "REPLACE INTO shop.writes VALUES (-2)")
 	must(r.T, r.cluster.Heal(ctx))
 	return func() {}
 }
@@ -84,7 +84,7 @@ func (r *round) full() func() {
 	for conn, err := crowd.Conn(r.Context()); err == nil; conn, err = crowd.Conn(r.Context()) {
 		held = append(held, conn)
 	}
-	scene.Exec(r.T, r.victim, "SET GLOBAL max_connections = 10") // so that it stays full when a client leaves
+	labtest.Exec(r.T, r.victim, "SET GLOBAL max_connections = 10") // so that it stays full when a client leaves
 	return func() {
 		for _, conn := range held {
 			_ = conn.Close()

@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/maxscale"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // The drill puts real nodes behind a real balancer, with clients as witnesses. Each round draws a layout of the balancer, a
@@ -49,7 +49,7 @@ func drill(t *testing.T, layouts []drillLayout) {
 	t.Helper()
 	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithLifetime(time.Hour),
 		cluster.WithProvider("evs.suspect_timeout=PT10S;evs.inactive_timeout=PT20S;evs.install_timeout=PT15S"))
-	scene.Exec(t, c.Node(1), append([]string{"CREATE USER haproxy@'%'"}, witness.Schema...)...)
+	labtest.Exec(t, c.Node(1), append([]string{"CREATE USER haproxy@'%'"}, witness.Schema...)...)
 	for _, seed := range program.Seeds(t, 1) {
 		r := &round{cluster: c, random: rand.New(rand.NewPCG(seed, 43)), outage: allowedOutage} //nolint:gosec // it is to be repeated
 		layout, state, deed := r.draw(layouts)
@@ -200,7 +200,7 @@ func (r *round) checkOutages() {
 		if outage <= r.outage {
 			continue
 		}
-		score.Harm(r, "OUTAGE: the %s was not served for %v from %s", c, outage, began.Format(time.TimeOnly))
+		testkit.Harm(r, "OUTAGE: the %s was not served for %v from %s", c, outage, began.Format(time.TimeOnly))
 		if time.Since(began.Add(outage)) < time.Second {
 			r.Errorf("OUTAGE: the %s is still not served", c)
 		}
@@ -233,7 +233,7 @@ func (r *round) checkWriters() {
 			overlap = 0
 		}
 		if overlap > allowedOverlap {
-			score.Harm(r, "TWO WRITERS for %v until %s", overlap, time.Unix(second, 0).Format(time.TimeOnly))
+			testkit.Harm(r, "TWO WRITERS for %v until %s", overlap, time.Unix(second, 0).Format(time.TimeOnly))
 			return
 		}
 	}
@@ -294,5 +294,5 @@ func (r *round) restore() {
 			must(r.T, n.Start(ctx))
 		}
 	}
-	scene.AllSynced(r.T, r.cluster)
+	labtest.AllSynced(r.T, r.cluster)
 }

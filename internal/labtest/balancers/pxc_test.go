@@ -3,24 +3,24 @@ package balancers
 import (
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 func TestPXCLosesNoWriteInARollingRestart(t *testing.T) {
 	const patient = "evs.suspect_timeout=PT15S;evs.inactive_timeout=PT30S;gcache.size=64M"
 	c := cluster.StartPXC(t, cluster.WithProvider(patient))
-	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	before := map[string]int{}
 	for _, n := range c.Nodes() {
 		before[n.Name] = n.PID()
 	}
-	writes := scene.WriteTo(t, c, 0)
+	writes := labtest.WriteTo(t, c, 0)
 	rollLab(t, c, "")
 	writes.End()
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "acks.writes")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "acks.writes")
 	for _, n := range c.Nodes() {
 		if n.PID() == before[n.Name] || n.Transfer() != "IST" {
 			t.Errorf("want %s restarted, and back by IST; its transfer was %q", n.Name, n.Transfer())

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // resolvedWithin covers the return of a node, the quiet time, and the minute by which an alert outlasts its problem.
@@ -170,7 +170,7 @@ func (w *webhook) judgeIncident(i *incident) {
 		return
 	}
 	delay, last := pages[0].at.Sub(i.began), pages[len(pages)-1]
-	score.Within(w.t, "until "+w.sender+" pages for "+i.name, delay, time.Minute)
+	testkit.Within(w.t, "until "+w.sender+" pages for "+i.name, delay, time.Minute)
 	if !isOneProblem(pages) {
 		want("one page, and another only if it becomes critical")
 	}
@@ -182,7 +182,7 @@ func (w *webhook) judgeIncident(i *incident) {
 	case w.fires(i), last.at.Before(i.cured):
 		want("it to be resolved after its cure")
 	default:
-		score.Within(w.t, "until "+w.sender+" resolves "+i.name, last.at.Sub(i.cured), resolvedWithin)
+		testkit.Within(w.t, "until "+w.sender+" resolves "+i.name, last.at.Sub(i.cured), resolvedWithin)
 	}
 }
 

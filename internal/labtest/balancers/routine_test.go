@@ -16,11 +16,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // routine is a shop on an ordinary day, with serve behind HAProxy. Both check --watch and Prometheus page.
@@ -62,14 +62,14 @@ func TestAShopsRoutinePagesOnlyForItsIncidents(t *testing.T) {
 func playRoutine(t *testing.T, random *rand.Rand) {
 	stock := cluster.WithProvider("evs.suspect_timeout=PT5S;evs.inactive_timeout=PT15S;gcache.size=128M")
 	r := &routine{T: t, c: cluster.Start(t, 3, stock, cluster.WithTLS()), random: random, home: t.TempDir()}
-	scene.Exec(t, r.c.Node(1), "CREATE USER haproxy@'%'")
+	labtest.Exec(t, r.c.Node(1), "CREATE USER haproxy@'%'")
 	must(t, r.c.Node(1).Exec(t.Context(), program.DocumentedGrants(t, "../../../README.md", "MariaDB")...))
-	scene.PrepareSysbench(t, r.c)
+	labtest.PrepareSysbench(t, r.c)
 	r.password = filepath.Join(r.home, "password")
 	r.changePassword()
 	r.useUpIDs()
 	bind := r.startWatchers()
-	load := scene.StartTransactions(t, bind)
+	load := labtest.StartTransactions(t, bind)
 	stop := r.compareServe()
 	// New credentials show only at the next login, so they come before the first chore of the list.
 	order := random.Perm(len(chores))
@@ -200,7 +200,7 @@ func (r *routine) anyNode() *cluster.Node { return r.c.Node(1 + r.random.IntN(3)
 
 func (r *routine) changePassword() {
 	password := fmt.Sprint("p", r.random.Uint64())
-	scene.Exec(r.T, r.c.Node(1), "ALTER USER galeratop@'%' IDENTIFIED BY '"+password+"'")
+	labtest.Exec(r.T, r.c.Node(1), "ALTER USER galeratop@'%' IDENTIFIED BY '"+password+"'")
 	must(r.T, os.WriteFile(r.password, []byte(password+"\n"), 0o600))
 }
 

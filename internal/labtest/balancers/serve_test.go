@@ -11,18 +11,18 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // startServedFront starts two HAProxy as docs/balancers.md has them, each with a serve of its own.
-func startServedFront(t *testing.T, c *cluster.Cluster) *scene.Front {
+func startServedFront(t *testing.T, c *cluster.Cluster) *labtest.Front {
 	t.Helper()
 	page, err := os.ReadFile("../../../docs/balancers.md")
 	must(t, err)
@@ -31,7 +31,7 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *scene.Front {
 	ctx, cancel := context.WithCancel(t.Context())
 	var serving sync.WaitGroup
 	t.Cleanup(func() { cancel(); serving.Wait() })
-	f := &scene.Front{}
+	f := &labtest.Front{}
 	for _, name := range []string{"lb1", "lb2"} {
 		path := program.File(t, "config.toml",
 			fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", name, c.Node(1).Address))
@@ -55,9 +55,9 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *scene.Front {
 }
 
 func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.Exec(t, c.Node(1), "CREATE USER haproxy@'%'")
-	scene.PrepareSysbench(t, c)
+	c := labtest.PatientCluster(t)
+	labtest.Exec(t, c.Node(1), "CREATE USER haproxy@'%'")
+	labtest.PrepareSysbench(t, c)
 	f := startServedFront(t, c)
 	path := program.File(t, "config.toml",
 		fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", c.Node(1).Address)+f.TOML())
@@ -70,7 +70,7 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 		}
 	}
 	calm()
-	load := scene.StartTransactions(t, f.Binds...)
+	load := labtest.StartTransactions(t, f.Binds...)
 	calm()
 	rollLab(t, c, f.TOML())
 	load.AwaitMore(t)
@@ -84,7 +84,7 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 		failed += count
 	}
 	if failed > perChange*changes {
-		score.Harm(t, "%d transactions have failed, more than the changes of the writer explain", failed)
+		testkit.Harm(t, "%d transactions have failed, more than the changes of the writer explain", failed)
 	}
 	if results["1047"] > 0 {
 		t.Error("clients were sent to a node that was not ready")

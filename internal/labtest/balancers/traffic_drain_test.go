@@ -11,11 +11,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,10 +49,10 @@ func readyAgent(t *testing.T) string {
 }
 
 // actOnLab runs an action on db1 as a console that has just started would.
-func actOnLab(t *testing.T, c *cluster.Cluster, f *scene.Front, id string) actions.Result {
+func actOnLab(t *testing.T, c *cluster.Cluster, f *labtest.Front, id string) actions.Result {
 	t.Helper()
 	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(t.Context(), scene.Target(t, a, c, f.TOML()), actions.Hosts{},
+	w, stop, err := a.Walkthrough(t.Context(), labtest.Target(t, a, c, f.TOML()), actions.Hosts{},
 		actiontest.TempAudit(t), false, 0)
 	actiontest.Must(t, err)
 	defer stop()
@@ -68,9 +68,9 @@ func actOnLab(t *testing.T, c *cluster.Cluster, f *scene.Front, id string) actio
 }
 
 func TestBehindHAProxyADrainIsVerified(t *testing.T) {
-	c := scene.PatientCluster(t)
+	c := labtest.PatientCluster(t)
 	t.Run("clients that stay are cut, on the backup too", func(t *testing.T) {
-		f := scene.StartFront(t, c, nil)
+		f := labtest.StartFront(t, c, nil)
 		before := clientThrough(t, f.Binds[0])
 		if got := actOnLab(t, c, f, "drain"); got.Stage != actions.Done || f.Held() != "lb1/db1 lb2/db1" ||
 			servedBy(t, before) != "" {
@@ -89,7 +89,7 @@ func TestBehindHAProxyADrainIsVerified(t *testing.T) {
 	})
 	t.Run("an agent undoes it, so the server stays open", func(t *testing.T) {
 		agent := readyAgent(t)
-		got := actOnLab(t, c, scene.StartFront(t, c, func(*cluster.Node) string { return agent }), "drain-kill")
+		got := actOnLab(t, c, labtest.StartFront(t, c, func(*cluster.Node) string { return agent }), "drain-kill")
 		if rejects := actiontest.Scalar(t, c.Node(1), "SELECT @@wsrep_reject_queries"); got.Stage == actions.Done || rejects != "NONE" {
 			t.Errorf("%+v; wsrep_reject_queries is %s", got, rejects)
 		}
@@ -99,27 +99,27 @@ func TestBehindHAProxyADrainIsVerified(t *testing.T) {
 func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithPartitions())
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
-	f := scene.StartFront(t, c, nil)
-	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY)")
+	f := labtest.StartFront(t, c, nil)
+	labtest.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY)")
 	actiontest.Must(t, c.Partition(t.Context(), []*cluster.Node{one}, []*cluster.Node{two, three}))
 	actiontest.Must(t, two.WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
 	actiontest.Must(t, one.WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"))
-	scene.Exec(t, one, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
+	labtest.Exec(t, one, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
 	actiontest.Must(t, one.WaitSynced(t.Context()))
-	scene.Exec(t, one, "INSERT INTO split.t VALUES (1)")
-	scene.Exec(t, two, "INSERT INTO split.t VALUES (2)")
+	labtest.Exec(t, one, "INSERT INTO split.t VALUES (1)")
+	labtest.Exec(t, two, "INSERT INTO split.t VALUES (2)")
 	actiontest.Must(t, c.Heal(t.Context()))
 	if got := servedBy(t, clientThrough(t, f.Binds[0])); got != "db1" {
 		t.Fatalf("served by %q", got)
 	}
 	dead := "[[clusters.shop.balancers]]\nname = \"lb3\"\nkind = \"haproxy\"\naddress = \"" + program.ClosedPort(t) +
 		"\"\n"
-	p := &scene.Person{Side: "db2", Again: 30, Words: []string{"go on without lb3"}, More: f.TOML() + dead}
+	p := &labtest.Person{Side: "db2", Again: 30, Words: []string{"go on without lb3"}, More: f.TOML() + dead}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "split.t")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "split.t")
 	h, err := (&actions.Audit{Path: filepath.Join(c.Dir, "state", "audit.jsonl")}).ReadLog("shop")
 	actiontest.Must(t, err)
 	var did []string

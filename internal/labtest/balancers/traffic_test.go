@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // clustercheck starts a check that passes a node in state 4, and returns the options with which HAProxy asks it.
@@ -46,17 +46,17 @@ func rollLab(t *testing.T, c *cluster.Cluster, more string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	o := inprocess.Rolling{Drain: 5 * time.Second, Settle: 3 * time.Second}
-	if err := a.Roll(ctx, scene.Target(t, a, c, more), scene.Hosts(c), o, actiontest.TempAudit(t)); err != nil {
+	if err := a.Roll(ctx, labtest.Target(t, a, c, more), labtest.Hosts(c), o, actiontest.TempAudit(t)); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }
 
 func TestBehindHAProxyARollingRestartFailsNoTransaction(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.PrepareSysbench(t, c)
-	roll := func(t *testing.T, f *scene.Front, more string) {
+	c := labtest.PatientCluster(t)
+	labtest.PrepareSysbench(t, c)
+	roll := func(t *testing.T, f *labtest.Front, more string) {
 		t.Helper()
-		load := scene.StartTransactions(t, f.Binds...)
+		load := labtest.StartTransactions(t, f.Binds...)
 		rollLab(t, c, more)
 		load.AwaitMore(t)
 		load.Stop()
@@ -66,7 +66,7 @@ func TestBehindHAProxyARollingRestartFailsNoTransaction(t *testing.T) {
 		}
 	}
 	t.Run("through the balancers, which check only the port", func(t *testing.T) {
-		f := scene.StartFront(t, c, nil)
+		f := labtest.StartFront(t, c, nil)
 		f.Proxies[1].Do("set server galera/db3 state maint")
 		roll(t, f, f.TOML())
 		if held := f.Held(); held != "lb2/db3" {
@@ -74,8 +74,8 @@ func TestBehindHAProxyARollingRestartFailsNoTransaction(t *testing.T) {
 		}
 	})
 	t.Run("past balancers that are not configured and ask clustercheck", func(t *testing.T) {
-		roll(t, scene.StartFront(t, c, func(n *cluster.Node) string { return clustercheck(t, n) }, "option httpchk",
+		roll(t, labtest.StartFront(t, c, func(n *cluster.Node) string { return clustercheck(t, n) }, "option httpchk",
 			"timeout check 5s"), "")
 	})
-	scene.Checksums(t, c, "sbtest.sbtest1")
+	labtest.Checksums(t, c, "sbtest.sbtest1")
 }

@@ -21,10 +21,10 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,7 +35,7 @@ func TestGettingIntoARealCluster(t *testing.T) {
 	t.Run("our name server is silent", func(t *testing.T) { silentNameServer(t, c) })
 	t.Run("certificates name hosts", func(t *testing.T) { certifiedNames(t, c, hosts) })
 	t.Run("TLS is required", func(t *testing.T) {
-		scene.Exec(t, c.Node(1), "SET GLOBAL require_secure_transport = ON")
+		labtest.Exec(t, c.Node(1), "SET GLOBAL require_secure_transport = ON")
 		got := program.CommandWithDialer(t, nil, "check", "--no-defaults", "--skip-ssl", "-umon", "--password=mon",
 			c.Node(1).Address)
 		if got.Code != program.ExitUnknown || !strings.Contains(got.Err, "require_secure_transport") {
@@ -88,7 +88,7 @@ func readsAllThree(s *model.Snapshot) bool {
 
 func localAccount(t *testing.T, c *cluster.Cluster) {
 	one := c.Node(1)
-	scene.Exec(t, one, "CREATE USER here@localhost IDENTIFIED BY 'here'", "GRANT PROCESS ON *.* TO here@localhost")
+	labtest.Exec(t, one, "CREATE USER here@localhost IDENTIFIED BY 'here'", "GRANT PROCESS ON *.* TO here@localhost")
 	col, s := hostTable{}.watch(t, config.Flags{Args: []string{one.Socket}, User: "here"})
 	if s.Findings[0].Rule != "local-account" || s.Headline.Level != model.LevelWarning {
 		t.Fatalf("%+v", s.Headline)
@@ -100,7 +100,7 @@ func localAccount(t *testing.T, c *cluster.Cluster) {
 	if refused != 1 {
 		t.Errorf("%d refused logins", refused)
 	}
-	scene.Exec(t, c.Node(3), "CREATE USER here@'%' IDENTIFIED BY 'here'")
+	labtest.Exec(t, c.Node(3), "CREATE USER here@'%' IDENTIFIED BY 'here'")
 	for deadline := time.Now().Add(20 * time.Second); !readsAllThree(s); s = <-col.Snapshots() {
 		if time.Now().After(deadline) {
 			t.Fatalf("the new account is not tried: %s", s.Headline.Text)
@@ -123,7 +123,7 @@ func listByName(t *testing.T, c *cluster.Cluster) hostTable {
 	must(t, c.Node(1).Stop(t.Context()))
 	c.Node(1).SetOption("wsrep_cluster_address", "gcomm://"+strings.Join(names, ","))
 	must(t, c.Node(1).Start(t.Context()))
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	return hosts
 }
 
@@ -149,7 +149,7 @@ func certify(t *testing.T, n *cluster.Node, names ...string) string {
 	public, dir := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), filepath.Dir(n.DefaultsFile)
 	must(t, os.WriteFile(filepath.Join(dir, "cert.pem"), public, 0o600))
 	must(t, os.WriteFile(filepath.Join(dir, "key.pem"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), 0o600))
-	scene.Exec(t, n, "FLUSH LOCAL SSL")
+	labtest.Exec(t, n, "FLUSH LOCAL SSL")
 	return string(public)
 }
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,15 +22,15 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema(), cluster.WithOption("log_bin", "binlog"),
 		cluster.WithOption("log_slave_updates", "ON"))
 	one, two, dir := c.Node(1), c.Node(2), t.TempDir()
-	scene.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)",
+	labtest.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)",
 		"CREATE USER least IDENTIFIED BY '...'")
 	catchUp := func() { must(t, c.Equal(t.Context(), "shop.t")) }
 	catchUp()
-	nodes, _ := scene.Examine(t, "least", c.Addresses())
+	nodes, _ := labtest.Examine(t, "least", c.Addresses())
 	grant := ""
 	for _, check := range nodes[0].Checks {
 		if check.Status == doctor.Missing {
-			scene.Exec(t, one, check.Fix.SQL...)
+			labtest.Exec(t, one, check.Fix.SQL...)
 		} else if check.ID == "backup-history" {
 			_, grant, _ = strings.Cut(check.Fix.Advice, ": ")
 		}
@@ -50,7 +50,7 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 		catchUp()
 		file := filepath.Join(t.TempDir(), "config.toml")
 		must(t, os.WriteFile(file, fmt.Appendf(nil, "[clusters.lab]\nseeds = [%q]\n%s", one.Address, keys), 0o600))
-		got := scene.RunAs(t, "least", []string{"lab"}, "check", "--format", "json", "--config", file)
+		got := labtest.RunAs(t, "least", []string{"lab"}, "check", "--format", "json", "--config", file)
 		s, err := model.ReadSnapshot([]byte(got.Out))
 		if err != nil {
 			t.Fatalf("%v: %+v", err, got)
@@ -78,8 +78,8 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 	}
 
 	take("partial", true, "--databases=shop")
-	scene.Exec(t, one, grant)
-	scene.Exec(t, two, "CREATE USER weak@localhost",
+	labtest.Exec(t, one, grant)
+	labtest.Exec(t, two, "CREATE USER weak@localhost",
 		"GRANT PROCESS, BINLOG MONITOR, CREATE, ALTER, INSERT ON *.* TO weak@localhost")
 	take("failed", false, "--user=weak") // it may not take the lock
 	if b := expect(byHistory, "missing").Backups.NotCounted; b == nil || !strings.Contains(b.Flaw, "--databases=shop") {
@@ -102,7 +102,7 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 	}
 	expect("backup_max_age = '1s'", "old")
 
-	scene.Exec(t, one, "DROP TABLE "+s.Backups.Last.Source)
+	labtest.Exec(t, one, "DROP TABLE "+s.Backups.Last.Source)
 	expect(byHistory, "missing")
 	if last := expect(byDir, "").Backups.Last; last.Source != filepath.Join(dir, "good") || last.BinaryLog != s.Backups.Last.BinaryLog {
 		t.Errorf("the directory has %+v", last)
@@ -110,7 +110,7 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 
 	for _, zone = range []string{"JST-9", "PST8"} {
 		take(zone, true)
-		scene.Exec(t, two, "DROP TABLE "+s.Backups.Last.Source)
+		labtest.Exec(t, two, "DROP TABLE "+s.Backups.Last.Source)
 		now := expect(byDir, "")
 		if age, _ := backup.Age(now); age > time.Minute || now.Backups.Last.Source != filepath.Join(dir, zone) {
 			t.Errorf("%s: the backup is %+v", zone, now.Backups.Last)

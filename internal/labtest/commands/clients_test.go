@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -25,7 +25,7 @@ import (
 func clientsLab(t *testing.T, nodes int, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
 	c := cluster.Start(t, nodes, options...)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY, v INT)",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY, v INT)",
 		"INSERT INTO shop.t VALUES (1, 0)",
 		"CREATE USER least IDENTIFIED BY '...'", "GRANT PROCESS ON *.* TO least")
 	must(t, c.Equal(t.Context(), "shop.t"))
@@ -55,7 +55,7 @@ func keepRunning(t *testing.T, n *cluster.Node, pause time.Duration, statements 
 // checkFor runs a check that knows nothing yet, and returns its exit code and its finding of a rule, or nil.
 func checkFor(t *testing.T, c *cluster.Cluster, rule string) (int, *model.Finding) {
 	t.Helper()
-	got := scene.RunAs(t, "least", c.Addresses()[:1], "check", "--format", "json")
+	got := labtest.RunAs(t, "least", c.Addresses()[:1], "check", "--format", "json")
 	s, err := model.ReadSnapshot([]byte(got.Out))
 	must(t, err)
 	t.Log(got.Code, s.Headline.Text)
@@ -87,7 +87,7 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 		must(t, err)
 		must(t, two.WaitSynced(t.Context()))
 	}
-	scene.Exec(t, two, "INSTALL SONAME 'metadata_lock_info'")
+	labtest.Exec(t, two, "INSTALL SONAME 'metadata_lock_info'")
 	expectAt("START")
 	expectAt("BLOCK_DDL")
 	expectAt("BLOCK_COMMIT")
@@ -139,7 +139,7 @@ func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {
 		!slices.Equal(f.Nodes, c.Addresses()[1:]) {
 		t.Errorf("exit code %d, %+v", code, f)
 	}
-	report := scene.RunAs(t, "least", c.Addresses(), "report", "--format", "json")
+	report := labtest.RunAs(t, "least", c.Addresses(), "report", "--format", "json")
 	if !strings.Contains(report.Out, `"stale-reads"`) {
 		t.Errorf("the report: %+v", report)
 	}
@@ -162,7 +162,7 @@ func TestCheckAllSeesARealSourceHangAndAKnownClusterDown(t *testing.T) {
 	source, err := c.Plain(t.Context())
 	must(t, err)
 	must(t, c.Node(1).Follow(t.Context(), source))
-	scene.Exec(t, c.Node(1), "GRANT SLAVE MONITOR ON *.* TO least")
+	labtest.Exec(t, c.Node(1), "GRANT SLAVE MONITOR ON *.* TO least")
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	expect := func(what, address, password string, want int) {
 		t.Helper()

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 )
@@ -56,21 +56,21 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"))
 	one, two, all := c.Node(1), c.Node(2), c.Addresses()
-	scene.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)", "INSERT INTO shop.t VALUES (1)")
+	labtest.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)", "INSERT INTO shop.t VALUES (1)")
 	reportAs := func(t *testing.T, user string, flags ...string) (*report.Report, int) {
 		t.Helper()
-		got := scene.RunAs(t, user, all, append([]string{"report", "--format", "json"}, flags...)...)
+		got := labtest.RunAs(t, user, all, append([]string{"report", "--format", "json"}, flags...)...)
 		r, err := report.Read(strings.NewReader(got.Out))
 		must(t, err)
 		return r, got.Code
 	}
 
 	t.Run("doctor's statements close the gaps, and its option the last one", func(t *testing.T) {
-		after := scene.CloseAllGaps(t, c.Nodes(), all)
-		if got := scene.WithStatus(after[0], doctor.Missing); len(got) > 0 {
+		after := labtest.CloseAllGaps(t, c.Nodes(), all)
+		if got := labtest.WithStatus(after[0], doctor.Missing); len(got) > 0 {
 			t.Errorf("db1 lacks %v", got)
 		}
-		if got := scene.WithStatus(after[1], doctor.Missing); !slices.Equal(got, []string{"performance-schema"}) {
+		if got := labtest.WithStatus(after[1], doctor.Missing); !slices.Equal(got, []string{"performance-schema"}) {
 			t.Fatalf("db2 lacks %v", got)
 		}
 		gap := after[1].Checks[slices.IndexFunc(after[1].Checks,
@@ -79,33 +79,33 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		two.SetOption(key, value)
 		must(t, two.Stop(t.Context()))
 		must(t, two.Start(t.Context()))
-		scene.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
+		labtest.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
 	})
 	t.Run("doctor's first block is enough to watch", func(t *testing.T) {
-		scene.Exec(t, one, "CREATE USER pasted IDENTIFIED BY '...'")
-		_, rest, _ := strings.Cut(scene.RunAs(t, "pasted", all, "doctor").Out, "\n-- ")
+		labtest.Exec(t, one, "CREATE USER pasted IDENTIFIED BY '...'")
+		_, rest, _ := strings.Cut(labtest.RunAs(t, "pasted", all, "doctor").Out, "\n-- ")
 		block, _, _ := strings.Cut(rest, "\n\n")
-		scene.Exec(t, one, strings.Split(block, "\n")[1:]...)
-		if nodes, code := scene.Examine(t, "pasted", all); code != 0 {
+		labtest.Exec(t, one, strings.Split(block, "\n")[1:]...)
+		if nodes, code := labtest.Examine(t, "pasted", all); code != 0 {
 			t.Errorf("after %s doctor ends with %d: %+v", block, code, nodes)
 		}
-		scene.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
+		labtest.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
 	})
 	t.Run("the account of the README", func(t *testing.T) {
-		scene.Exec(t, one, program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
-		scene.Exec(t, one, "ALTER USER galeratop IDENTIFIED BY '...'")
-		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
+		labtest.Exec(t, one, program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
+		labtest.Exec(t, one, "ALTER USER galeratop IDENTIFIED BY '...'")
+		if nodes, code := labtest.Examine(t, "galeratop", all); code != 0 {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
 		}
-		scene.Exec(t, one, "DROP USER galeratop", "UNINSTALL SONAME 'metadata_lock_info'")
+		labtest.Exec(t, one, "DROP USER galeratop", "UNINSTALL SONAME 'metadata_lock_info'")
 	})
 
 	t.Run("the grants to watch", func(t *testing.T) {
-		scene.Exec(t, one, program.DocumentedGrants(t, "../../../docs/start.md", "MariaDB")...)
-		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
+		labtest.Exec(t, one, program.DocumentedGrants(t, "../../../docs/start.md", "MariaDB")...)
+		if nodes, code := labtest.Examine(t, "galeratop", all); code != 0 {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
 		}
-		got := scene.RunAs(t, "galeratop", all, "check", "--format", "json")
+		got := labtest.RunAs(t, "galeratop", all, "check", "--format", "json")
 		lacking := slices.Sorted(slices.Values(regexp.MustCompile(`"grant":"[^"]*"`).FindAllString(got.Out, -1)))
 		wide := []string{`"grant":"FILE"`, `"grant":"SELECT ON *.*"`, `"grant":"SELECT ON mysql.user"`} // as the page says
 		if got.Code != 0 || !slices.Equal(slices.Compact(lacking), wide) {
@@ -118,8 +118,8 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		}
 	})
 	t.Run("the grants to read tables", func(t *testing.T) {
-		scene.Exec(t, one, program.DocumentedGrants(t, "../../../docs/start.md", "report")...)
-		scene.Exec(t, one, "CREATE ROLE reader", "GRANT PROCESS, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO reader",
+		labtest.Exec(t, one, program.DocumentedGrants(t, "../../../docs/start.md", "report")...)
+		labtest.Exec(t, one, "CREATE ROLE reader", "GRANT PROCESS, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO reader",
 			"CREATE USER by_role IDENTIFIED BY '...'", "GRANT reader TO by_role", "SET DEFAULT ROLE reader FOR by_role")
 		for _, user := range []string{"galeratop", "by_role"} {
 			r, code := reportAs(t, user)
@@ -131,7 +131,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		if _, code := reportAs(t, "galeratop", "--schema", "shpo"); code != program.ExitUnknown {
 			t.Errorf("a report on a schema that does not exist ends with %d", code)
 		}
-		if got := scene.RunAs(t, "galeratop", all, "verify", "--fast"); got.Code != 0 {
+		if got := labtest.RunAs(t, "galeratop", all, "verify", "--fast"); got.Code != 0 {
 			t.Errorf("verify: %+v", got)
 		}
 	})
@@ -140,10 +140,10 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 func TestDoctorsStatementsCloseTheGapsOfMySQL(t *testing.T) {
 	servers := cluster.StartMySQL(t, 1)
 	addresses := []string{servers[0].Address}
-	scene.CloseAllGaps(t, servers, addresses)
+	labtest.CloseAllGaps(t, servers, addresses)
 	grants := program.DocumentedGrants(t, "../../../docs/start.md", "Percona")
-	scene.Exec(t, servers[0], grants[:len(grants)-1]...) // the last one needs Galera
-	if nodes, code := scene.Examine(t, "galeratop", addresses); code != 0 {
+	labtest.Exec(t, servers[0], grants[:len(grants)-1]...) // the last one needs Galera
+	if nodes, code := labtest.Examine(t, "galeratop", addresses); code != 0 {
 		t.Errorf("doctor ends with %d: %+v", code, nodes)
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/verify"
@@ -59,16 +59,16 @@ func countedBy(t *testing.T, c *cluster.Cluster, user, schema string, code int) 
 func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 	c := cluster.Start(t, 3)
 	one := c.Node(1)
-	scene.Exec(t, one, "CREATE DATABASE apart", "CREATE DATABASE replayed", "GRANT SELECT ON *.* TO mon@'%'",
+	labtest.Exec(t, one, "CREATE DATABASE apart", "CREATE DATABASE replayed", "GRANT SELECT ON *.* TO mon@'%'",
 		"CREATE TABLE apart.busy (a INT) ENGINE=MyISAM", "CREATE TABLE apart.alike (a INT) ENGINE=MyISAM",
 		"CREATE TABLE replayed.myisam (a INT) ENGINE=MyISAM", "CREATE TABLE replayed.aria (a INT) ENGINE=Aria")
 	engines := []string{"MyISAM", "Aria", "MEMORY"}
 	for _, e := range engines {
-		scene.Exec(t, one, "CREATE TABLE apart."+e+" (a INT) ENGINE="+e,
+		labtest.Exec(t, one, "CREATE TABLE apart."+e+" (a INT) ENGINE="+e,
 			"INSERT INTO apart."+e+" SELECT seq FROM apart.seq_1_to_137")
 	}
 	for _, n := range c.Nodes() {
-		scene.Exec(t, n, "SET STATEMENT wsrep_sync_wait = 15 FOR INSERT INTO apart.alike VALUES (RAND() * 1000)")
+		labtest.Exec(t, n, "SET STATEMENT wsrep_sync_wait = 15 FOR INSERT INTO apart.alike VALUES (RAND() * 1000)")
 	}
 	for _, user := range []string{"mon", "lab"} {
 		t.Run("as "+user+", while one table is locked and one is written", func(t *testing.T) {
@@ -103,7 +103,7 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 	}
 	t.Run("writes that wsrep_mode replicates are no difference", func(t *testing.T) {
 		for _, n := range c.Nodes() {
-			scene.Exec(t, n, "SET GLOBAL wsrep_mode = 'REPLICATE_MYISAM,REPLICATE_ARIA'")
+			labtest.Exec(t, n, "SET GLOBAL wsrep_mode = 'REPLICATE_MYISAM,REPLICATE_ARIA'")
 		}
 		keepInserting(t, one, "replayed.myisam")
 		keepInserting(t, one, "replayed.aria")

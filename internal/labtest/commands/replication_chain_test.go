@@ -13,10 +13,10 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,7 +40,7 @@ func startChain(t *testing.T) *chainLab {
 		must(t, (*n).Follow(t.Context(), source))
 		source = *n
 	}
-	scene.Exec(t, l.origin, "CREATE DATABASE chain", "CREATE TABLE chain.t (id INT AUTO_INCREMENT PRIMARY KEY)")
+	labtest.Exec(t, l.origin, "CREATE DATABASE chain", "CREATE TABLE chain.t (id INT AUTO_INCREMENT PRIMARY KEY)")
 	l.seeds = []string{l.origin.Address, l.middle.Address, l.last.Address}
 	for _, user := range []string{"mon", "lab"} {
 		c := collector.New(collector.Options{Seeds: l.seeds, Driver: func(address string) (*mysql.Config, error) {
@@ -60,7 +60,7 @@ func startChain(t *testing.T) *chainLab {
 }
 
 func (l *chainLab) write(t *testing.T) {
-	scene.Exec(t, l.origin, "INSERT INTO chain.t SELECT NULL FROM chain.seq_1_to_15")
+	labtest.Exec(t, l.origin, "INSERT INTO chain.t SELECT NULL FROM chain.seq_1_to_15")
 }
 
 // chainState judges a snapshot and the link of the last replica.
@@ -146,27 +146,27 @@ func TestTheLastReplicaOfAChainIsAsOldAsItsData(t *testing.T) {
 	l := startChain(t)
 	l.await(t, chainCurrent)
 	t.Run("the middle receives nothing", func(t *testing.T) {
-		scene.Exec(t, l.middle, "STOP SLAVE IO_THREAD")
+		labtest.Exec(t, l.middle, "STOP SLAVE IO_THREAD")
 		l.write(t)
 		l.expect(t, 1, chainHeld(model.HoldStopped))
 	})
 	t.Run("the middle is stopped", func(t *testing.T) {
-		scene.Exec(t, l.middle, "STOP SLAVE")
+		labtest.Exec(t, l.middle, "STOP SLAVE")
 		l.expect(t, 1, chainHeld(model.HoldStopped))
 		l.await(t, func(_ *model.Snapshot, last *model.Source) bool { return last.Age().V > 0 })
 	})
 	t.Run("the middle is broken", func(t *testing.T) {
-		scene.Exec(t, l.middle, "SET STATEMENT sql_log_bin = 0 FOR INSERT INTO chain.t VALUES (1)", "START SLAVE")
+		labtest.Exec(t, l.middle, "SET STATEMENT sql_log_bin = 0 FOR INSERT INTO chain.t VALUES (1)", "START SLAVE")
 		l.expect(t, 1, chainHeld(model.HoldBroken))
-		scene.Exec(t, l.middle, "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM chain.t", "START SLAVE")
+		labtest.Exec(t, l.middle, "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM chain.t", "START SLAVE")
 		l.await(t, chainCurrent)
 	})
 	for name, n := range map[string]*cluster.Node{"the middle is delayed": l.middle, "the last is delayed": l.last} {
 		t.Run(name, func(t *testing.T) {
-			scene.Exec(t, n, "STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 3600", "START SLAVE")
+			labtest.Exec(t, n, "STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 3600", "START SLAVE")
 			l.write(t)
 			l.expect(t, 0, chainDelayed)
-			scene.Exec(t, n, "STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 0", "START SLAVE")
+			labtest.Exec(t, n, "STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 0", "START SLAVE")
 			l.await(t, chainCurrent)
 		})
 	}

@@ -18,11 +18,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/server/doctor"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/verify"
@@ -109,7 +109,7 @@ type siteOfSettings struct {
 func newSiteOfSettings(t *testing.T) *siteOfSettings {
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"), cluster.WithLifetime(time.Hour))
 	s := &siteOfSettings{T: t, c: c}
-	scene.Exec(t, s.c.Node(1), "SET NAMES utf8mb4", "CREATE USER site IDENTIFIED BY 'site'",
+	labtest.Exec(t, s.c.Node(1), "SET NAMES utf8mb4", "CREATE USER site IDENTIFIED BY 'site'",
 		"CREATE USER stays IDENTIFIED BY 'site'",
 		"GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO site, stays",
 		"CREATE DATABASE shop CHARACTER SET utf8mb4", "USE shop", "CREATE TABLE `größe` (a int)",
@@ -118,7 +118,7 @@ func newSiteOfSettings(t *testing.T) *siteOfSettings {
 		"INSERT INTO orders SELECT seq, CONCAT('é', seq % 7), '2020-01-01', seq / 3 FROM seq_1_to_300",
 		"CREATE TABLE prices (code varchar(9) PRIMARY KEY, cents int) WITH SYSTEM VERSIONING", "INSERT INTO prices VALUES ('ü', 1), ('b', 2)",
 		"CREATE DEFINER = gone@localhost VIEW late AS SELECT id FROM orders")
-	scene.Exec(t, s.c.Node(2), "SET wsrep_sync_wait = 1", "SELECT * FROM shop.prices", "SET wsrep_on = OFF",
+	labtest.Exec(t, s.c.Node(2), "SET wsrep_sync_wait = 1", "SELECT * FROM shop.prices", "SET wsrep_on = OFF",
 		"UPDATE shop.orders SET sum = 0 WHERE id = 250", "UPDATE shop.prices SET cents = 5 WHERE code = 'b'")
 	for _, address := range s.c.Addresses() {
 		db, err := sql.Open("mysql", "lab:lab@tcp("+address+")/")
@@ -349,7 +349,7 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 			s.set(assignment)
 		}
 		// After a hundred runs, doctor's probes would be a finding of the report.
-		scene.Exec(t, s.c.Node(1), "SET wsrep_on = OFF", "TRUNCATE performance_schema.events_statements_summary_by_digest")
+		labtest.Exec(t, s.c.Node(1), "SET wsrep_on = OFF", "TRUNCATE performance_schema.events_statements_summary_by_digest")
 	}
 	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, len(seeds),
 		len(s.all))

@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/ranking"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 const tenants, clients, columns = 300, 4, 60
@@ -166,7 +166,7 @@ func play(t *testing.T, n *cluster.Node, seed uint64) bool {
 func checkFigures(t *testing.T, s *ranking.Statement, calls, seconds float64, span time.Duration) {
 	check := func(what string, shown, truth float64) {
 		if shown > 1.1*truth || (shown < 0.9*truth && !s.AtLeast) {
-			score.Harm(t, "want %.2f %s within a tenth, got %.2f", truth, what, shown)
+			testkit.Harm(t, "want %.2f %s within a tenth, got %.2f", truth, what, shown)
 		}
 	}
 	if s.Calls.Known {
@@ -184,7 +184,7 @@ func TestTopAgreesWithTheSlowLog(t *testing.T) {
 	seeds := program.Seeds(t, 4)
 	t.Cleanup(func() {
 		right := len(seeds) - int(missed.Load())
-		score.AtLeast(t, "% of workloads whose dearest statement is first", score.Percent(right, len(seeds)), 93)
+		testkit.AtLeast(t, "% of workloads whose dearest statement is first", testkit.Percent(right, len(seeds)), 93)
 	})
 	for i, performanceSchema := range []string{"ON", "OFF"} {
 		t.Run(performanceSchema, func(t *testing.T) {

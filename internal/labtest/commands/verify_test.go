@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual lets a side that wrote on its own rejoin by IST: then every node
@@ -21,16 +21,16 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	run := func(command string, flags ...string) *program.Terminal {
 		return program.InTerminalWith(t, environment, slices.Concat([]string{command, "-u", "lab"}, flags, c.Addresses())...)
 	}
-	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
+	labtest.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
 		"INSERT INTO split.t VALUES (1, 'both')")
 	must(t, three.Isolate(t.Context()))
 	must(t, three.WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"))
 	must(t, one.WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
-	scene.Exec(t, three, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
+	labtest.Exec(t, three, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
 	must(t, three.WaitSynced(t.Context()))
-	scene.Exec(t, one, "INSERT INTO split.t VALUES (2, 'left')", "INSERT INTO split.t VALUES (3, 'left')",
+	labtest.Exec(t, one, "INSERT INTO split.t VALUES (2, 'left')", "INSERT INTO split.t VALUES (3, 'left')",
 		"INSERT INTO split.t VALUES (4, 'left')")
-	scene.Exec(t, three, "INSERT INTO split.t VALUES (2, 'right')")
+	labtest.Exec(t, three, "INSERT INTO split.t VALUES (2, 'right')")
 	if code := run("check").WaitExit(); code != 2 {
 		t.Errorf("a split brain ends a check with %d", code)
 	}
@@ -40,7 +40,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	if got := three.Transfer(); got != "IST" {
 		t.Fatalf("db3 rejoined by %q", got)
 	}
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 
 	x := run("verify", "--fast")
 	if code := x.WaitExit(); code != 2 {
@@ -49,7 +49,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	x.Shows("split.t: 1 row")
 	x.Shows("db3")
 
-	scene.Exec(t, three, "SET SESSION wsrep_on = OFF", "UPDATE split.t SET v = 'left' WHERE i = 2")
+	labtest.Exec(t, three, "SET SESSION wsrep_on = OFF", "UPDATE split.t SET v = 'left' WHERE i = 2")
 	x = run("verify", "--fast")
 	x.Shows("You can now confirm")
 	x.Shows("Type " + c.Name)

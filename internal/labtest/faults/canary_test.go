@@ -12,10 +12,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
-	"github.com/klauspost/compress/zstd"
 )
 
 // No output may have the password, and none under --privacy the value.
@@ -28,7 +29,7 @@ func plantCanaries(t *testing.T) *cluster.Cluster {
 		cluster.WithOption("performance_schema_consumer_events_statements_current", "ON"),
 		cluster.WithOption("performance_schema_consumer_events_statements_history", "ON"),
 		cluster.WithNodeOption("db2", "plugin_load_add", "sql_errlog"))
-	scene.Exec(t, c.Node(1), "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, day DATE, password TEXT)",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, day DATE, password TEXT)",
 		"INSERT INTO d.t (id) VALUES (1)", "CREATE USER u IDENTIFIED BY '"+password+"'",
 		"CREATE TABLE d.guarded (name CHAR(99) PRIMARY KEY)", `CREATE TRIGGER d.refuse BEFORE INSERT ON d.guarded
 		FOR EACH ROW BEGIN SET @why = NEW.name; SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 1452, MESSAGE_TEXT = @why; END`)
@@ -44,7 +45,7 @@ func plantCanaries(t *testing.T) *cluster.Cluster {
 }
 
 func TestCanariesReachNoScreenOutputOrFile(t *testing.T) {
-	config := scene.Config(t, plantCanaries(t), "host_command = []\n")
+	config := labtest.Config(t, plantCanaries(t), "host_command = []\n")
 	for flag, canaries := range map[string][]string{"--privacy=false": {password}, "--privacy": {password, value}} {
 		home, all := t.TempDir(), ""
 		common := []string{"--no-defaults", "--config", config, "-ulab", "-plab", flag, "shop"}

@@ -6,17 +6,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestClaimsAgreeWithTheServers(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithOption("loose_sql_error_log_filename", "own.log"))
 	first := c.Node(1)
-	scene.Exec(t, first, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, v INT)",
+	labtest.Exec(t, first, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, v INT)",
 		"INSERT INTO d.t VALUES (1, 0)")
-	config := scene.Config(t, c, "host_command = []\nservice.defaults_file = '"+first.DefaultsFile+"'\n")
+	config := labtest.Config(t, c, "host_command = []\nservice.defaults_file = '"+first.DefaultsFile+"'\n")
 
 	t.Run("two traces into the file that the options name", func(t *testing.T) {
 		for range 2 {

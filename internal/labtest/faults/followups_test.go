@@ -13,16 +13,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
 // checkArgs is a cold check with access to this host.
 func checkArgs(t *testing.T, c *cluster.Cluster, args ...string) []string {
 	t.Helper()
-	config := scene.Config(t, c, "host_command = []\n")
+	config := labtest.Config(t, c, "host_command = []\n")
 	check := []string{"check", "--no-defaults", "--config", config, "--format", "json", "-ulab", "-plab", "shop"}
 	return slices.Concat(check, args)
 }
@@ -72,7 +72,7 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 	program.Must(t, os.Chmod(scratch, 0o777))
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db2", "tmpdir", scratch))
 	first, second := c.Node(1), c.Node(2)
-	scene.Exec(t, first, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, v INT, body TEXT)",
+	labtest.Exec(t, first, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, v INT, body TEXT)",
 		"INSERT INTO d.t SELECT seq, 0, MD5(seq % 20) FROM d.seq_1_to_200")
 	const write = "UPDATE d.t SET v = v + 1 WHERE id = 1"
 
@@ -103,11 +103,11 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 	t.Run("the printed statements trace by hand", func(t *testing.T) { traceByHand(t, first) })
 	t.Run("the site's own plugin stays", func(t *testing.T) { traceBesideOwnPlugin(t, c) })
 	t.Run("an event runs nowhere", func(t *testing.T) {
-		scene.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
+		labtest.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
 		const awaitEvent = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT COUNT(*) FROM d.t"
-		scene.Exec(t, second, "SET GLOBAL event_scheduler = ON", awaitEvent)
+		labtest.Exec(t, second, "SET GLOBAL event_scheduler = ON", awaitEvent)
 		wantFinding(t, checkHosts(t, c), "event-runs-nowhere")
-		scene.Exec(t, first, "DROP EVENT d.tidy")
+		labtest.Exec(t, first, "DROP EVENT d.tidy")
 	})
 	t.Run("tmpdir is gone", func(t *testing.T) {
 		program.Must(t, os.RemoveAll(scratch))
@@ -165,14 +165,14 @@ func traceByHand(t *testing.T, n *cluster.Node) {
 	if got.Code == 0 || printed == nil {
 		t.Fatalf("%+v", got)
 	}
-	scene.Exec(t, n, append(printed, replicateAgain)...)
+	labtest.Exec(t, n, append(printed, replicateAgain)...)
 	program.Must(t, os.Remove(n.DataDir+"/sql_errors.log"))
 	wantNoTrace(t, n)
 }
 
 func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
 	n := c.Node(2)
-	scene.Exec(t, n, "SET wsrep_on = OFF",
+	labtest.Exec(t, n, "SET wsrep_on = OFF",
 		"INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0", replicateAgain)
 	if got := program.Command(t, checkArgs(t, c, "--trace")...); got.Code == 0 {
 		t.Errorf("it is ok, although %s was not traced: %s", n.Name, got.Err)
@@ -182,11 +182,11 @@ func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("it advises statements that remove the site's plugin: %s", line)
 		}
 	}
-	scene.Exec(t, n, "SET GLOBAL sql_error_log_rate = 1")
+	labtest.Exec(t, n, "SET GLOBAL sql_error_log_rate = 1")
 	repeat(t, n, 100*time.Millisecond, "SELECT * FROM d.missing")
 	_, evidence := wantFinding(t, checkHosts(t, c, "--trace"), "statements-fail")
 	if !strings.Contains(evidence, "1146") {
 		t.Errorf("the site's log is not quoted: %s", evidence)
 	}
-	scene.Exec(t, n, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'", replicateAgain) // it fails if that is gone
+	labtest.Exec(t, n, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'", replicateAgain) // it fails if that is gone
 }

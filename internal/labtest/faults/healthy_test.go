@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -83,12 +83,12 @@ func TestAHealthyClusterRaisesNoAlarm(t *testing.T) {
 	for _, seed := range program.Seeds(t, 1) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			c := cluster.Start(t, 3, drawSettings(t, seed)...)
-			scene.Exec(t, c.Node(1), program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
+			labtest.Exec(t, c.Node(1), program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
 			_, err := c.Load(t.Context(), cluster.LoadOptions{Nodes: c.Nodes()[:1], Items: 5000, Pause: 100 * time.Millisecond})
 			must(t, err)
-			scene.Exec(t, c.Node(1), "CREATE TABLE shop.numbers (id SERIAL PRIMARY KEY, n INT)")
+			labtest.Exec(t, c.Node(1), "CREATE TABLE shop.numbers (id SERIAL PRIMARY KEY, n INT)")
 			repeat(t, c.Node(1), 300*time.Millisecond, "INSERT INTO shop.numbers (n) SELECT seq FROM shop.seq_1_to_249")
-			config := scene.Config(t, c, "host_command = []\nservice.defaults_file = '"+c.Node(1).DefaultsFile+"'\n")
+			config := labtest.Config(t, c, "host_command = []\nservice.defaults_file = '"+c.Node(1).DefaultsFile+"'\n")
 			check := []string{"check", "--no-defaults", "--config", config, "-ugaleratop", "-pchoose a password", "shop"}
 			watcher := program.OnScreen(t, program.Process(t, t.TempDir(), append(check, "--watch")...))
 			expectNoAlarm(t, "under writes", check)

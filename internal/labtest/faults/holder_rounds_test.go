@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 func TestAStallIsEndedByKeys(t *testing.T) {
@@ -56,7 +56,7 @@ func playStandstill(t *testing.T, s standstill, within time.Duration) (back bool
 	if !back {
 		seconds = math.Inf(1)
 	}
-	score.AtMost(t, "seconds until writes are back", seconds, 60)
+	testkit.AtMost(t, "seconds until writes are back", seconds, 60)
 	if len(ended) > 0 {
 		t.Errorf("innocent sessions were ended: %q", ended)
 	}

@@ -21,9 +21,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -457,13 +457,13 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 	}
 	t.Logf("with the hosts %+v, with SQL alone %+v", *tallies["host"], *tallies["SQL"])
 	host, alone := tallies["host"], tallies["SQL"]
-	green := score.Percent(host.green+alone.green, host.rounds+alone.rounds)
-	rightNode := score.Percent(host.rightNode+alone.rightNode, host.suffered+alone.suffered)
-	score.AtMost(t, "% of checks that are green while clients suffer", green, 5)
-	score.AtLeast(t, "% of checks that name the right node", rightNode, 95)
-	score.AtLeast(t, "% of checks with hosts that name the right cause", score.Percent(host.rightCause, host.suffered), 85)
+	green := testkit.Percent(host.green+alone.green, host.rounds+alone.rounds)
+	rightNode := testkit.Percent(host.rightNode+alone.rightNode, host.suffered+alone.suffered)
+	testkit.AtMost(t, "% of checks that are green while clients suffer", green, 5)
+	testkit.AtLeast(t, "% of checks that name the right node", rightNode, 95)
+	testkit.AtLeast(t, "% of checks with hosts that name the right cause", testkit.Percent(host.rightCause, host.suffered), 85)
 	// A false OK is a false statement. A short run is allowed one for chance.
 	if 100*(host.green+alone.green) >= 5*max(host.rounds+alone.rounds, 40) {
-		score.Harm(t, "want under 5 %% of the checks to be green while clients suffer, got %.0f %%", green)
+		testkit.Harm(t, "want under 5 %% of the checks to be green while clients suffer, got %.0f %%", green)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
@@ -25,7 +26,6 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 var behind = flag.String("behind", "", "play only overloads that have a cure, behind this: proxysql or haproxy")
@@ -300,7 +300,7 @@ func playOverload(t *testing.T, o overload) {
 	o.score(t, share, took, end)
 	const noise = 0.05 // a few checkouts
 	if p.index != building && share < 0.6*p.before-noise {
-		score.Harm(t, "the steps have left the checkout worse off: %.2f after %.2f", share, p.before)
+		testkit.Harm(t, "the steps have left the checkout worse off: %.2f after %.2f", share, p.before)
 	}
 	if !strings.Contains(fmt.Sprint(p.did), "node by node") { // a drain closes all connections
 		for _, conn := range innocent {
@@ -308,7 +308,7 @@ func playOverload(t *testing.T, o overload) {
 		}
 	}
 	if root < rootBefore/2 {
-		score.Harm(t, "root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
+		testkit.Harm(t, "root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
 	}
 	keepsKilling := strings.Contains(p.console.Text(), " left: ")
 	if o.failsOver && keepsKilling && share >= 0.5 {
@@ -341,7 +341,7 @@ func (o overload) curedWithin() time.Duration {
 
 // score reports the share and the time. A round that is not cured has an endless time, whatever its last share.
 func (o overload) score(t *testing.T, share float64, took time.Duration, end string) {
-	score.AtLeast(t, "% of the calm checkouts: "+o.kind(), 100*share, 100*curedShare)
+	testkit.AtLeast(t, "% of the calm checkouts: "+o.kind(), 100*share, 100*curedShare)
 	if slices.Contains(ordinary, o.incident) {
 		return
 	}
@@ -349,7 +349,7 @@ func (o overload) score(t *testing.T, share float64, took time.Duration, end str
 	if end == cured {
 		seconds = took.Seconds()
 	}
-	score.AtMost(t, "seconds to the cure: "+o.kind(), seconds, o.curedWithin().Seconds())
+	testkit.AtMost(t, "seconds to the cure: "+o.kind(), seconds, o.curedWithin().Seconds())
 }
 
 // checkOrders fails for one half order, or one doubled write.
@@ -416,7 +416,7 @@ func (s *shop) failOver(t *testing.T, before float64) {
 	s.balancer.Do("set server galera/db1 state maint; shutdown sessions server galera/db1")
 	time.Sleep(10 * time.Second)
 	after := s.witness()
-	score.AtLeast(t, "% of the checkouts that are left after a failover", 100*after/before, 50)
+	testkit.AtLeast(t, "% of the checkouts that are left after a failover", 100*after/before, 50)
 }
 
 func (o overload) statement(weight int) string {

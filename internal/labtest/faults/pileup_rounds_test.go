@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -55,21 +55,21 @@ func play(t *testing.T, n *cluster.Node, s shape, consoles int) {
 	first.Shows(fmt.Sprintf(`(WARNING|CRITICAL) .*hread %d\b`, p.holderID))
 	longest := stop()
 	if longest > frozen {
-		score.Harm(t, "the bystander waited %v", longest)
+		testkit.Harm(t, "the bystander waited %v", longest)
 	}
 	filter := "user=app query:^(select|update)"
 	if s.padding < 30_000 && s.padding*s.waiters < 1<<20 {
 		filter = "query:stock"
 	}
 	took := killAll(first, filter, s.waiters)
-	first.Shows(fmt.Sprintf(`\b%s (statements )?(was|were) killed\b`, phrase.Int(int64(s.waiters))))
+	first.Shows(fmt.Sprintf(`\b%s (statements )?(was|were) killed\b`, humanize.Int(int64(s.waiters))))
 	p.waiters.Wait()
 	if got := p.interrupted.Load(); got != int64(s.waiters) {
 		t.Errorf("%d of %d clients were interrupted", got, s.waiters)
 	}
 	run(t, p.holder, "COMMIT")
 	run(t, p.innocent, "COMMIT")
-	score.Within(t, "that a bystander waits at most", longest, 100*time.Millisecond)
+	testkit.Within(t, "that a bystander waits at most", longest, 100*time.Millisecond)
 	t.Logf("killing took %v", took)
 }
 

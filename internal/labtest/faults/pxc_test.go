@@ -13,11 +13,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
@@ -26,7 +26,7 @@ import (
 // The subtests share one cluster, and each leaves it healthy.
 func TestPXCIsDiagnosedAndItsClientsAreKilled(t *testing.T) {
 	c := cluster.StartPXC(t)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY, v INT)",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY, v INT)",
 		"INSERT INTO app.t VALUES (1, 0), (2, 0)", "CREATE TABLE app.changed (id INT PRIMARY KEY)")
 	for _, part := range []struct {
 		name string
@@ -41,7 +41,7 @@ func TestPXCIsDiagnosedAndItsClientsAreKilled(t *testing.T) {
 		{"a node that is not Primary", isolatedNode},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.run(t, c) })
-		scene.AllSynced(t, c)
+		labtest.AllSynced(t, c)
 	}
 }
 
@@ -176,8 +176,8 @@ func stormOnPXC(t *testing.T, c *cluster.Cluster) {
 
 func rejectingNode(t *testing.T, c *cluster.Cluster) {
 	n := c.Node(3)
-	scene.Exec(t, n, "SET GLOBAL wsrep_reject_queries = ALL")
-	defer scene.Exec(t, n, "SET GLOBAL wsrep_reject_queries = NONE")
+	labtest.Exec(t, n, "SET GLOBAL wsrep_reject_queries = ALL")
+	defer labtest.Exec(t, n, "SET GLOBAL wsrep_reject_queries = NONE")
 	watchUnready(t, c, n)
 }
 

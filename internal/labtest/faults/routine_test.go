@@ -13,16 +13,16 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // Each case stages its fault for as long as its subtest runs, and no client fails.
 func TestTheWarningComesBeforeTheHarm(t *testing.T) {
 	c := startOnSmallDisks(t)
 	n := c.Node(1)
-	scene.Exec(t, n, "CREATE DATABASE d", "CREATE USER app WITH MAX_USER_CONNECTIONS 20",
+	labtest.Exec(t, n, "CREATE DATABASE d", "CREATE USER app WITH MAX_USER_CONNECTIONS 20",
 		"CREATE TABLE d.witness (id SERIAL PRIMARY KEY)")
 	for _, fault := range latentFaults {
 		t.Run(fault.name, func(t *testing.T) {
@@ -30,7 +30,7 @@ func TestTheWarningComesBeforeTheHarm(t *testing.T) {
 			if got := warnings(t, c); !slices.Equal(got, []string{fault.rule}) {
 				t.Errorf("with the fault: %q", got)
 			}
-			scene.Exec(t, n, "INSERT INTO d.witness VALUES (NULL)")
+			labtest.Exec(t, n, "INSERT INTO d.witness VALUES (NULL)")
 			cure()
 			if got := warnings(t, c); got != nil {
 				t.Errorf("after the cure: %q", got)
@@ -52,7 +52,7 @@ var latentFaults = []struct {
 		return bySQL("ALTER USER app WITH MAX_USER_CONNECTIONS 500")(t, n)
 	}},
 	{"one of two accounts with its name", "running-out", func(t *testing.T, n *cluster.Node) func() {
-		scene.Exec(t, n, "CREATE USER app@'127.%' WITH MAX_USER_CONNECTIONS 20")
+		labtest.Exec(t, n, "CREATE USER app@'127.%' WITH MAX_USER_CONNECTIONS 20")
 		holdConnections(t, n, 19, "DO 1")
 		return bySQL("DROP USER app@'127.%'")(t, n)
 	}},
@@ -89,7 +89,7 @@ var latentFaults = []struct {
 	{"no SST account", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = gone:x")},
 	{"an old SST password", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = lab:old")},
 	{"a locked SST account", "restart-fails", func(t *testing.T, n *cluster.Node) func() {
-		scene.Exec(t, n, "GRANT ALL ON *.* TO sst@localhost IDENTIFIED BY 'x'", "ALTER USER sst@localhost ACCOUNT LOCK")
+		labtest.Exec(t, n, "GRANT ALL ON *.* TO sst@localhost IDENTIFIED BY 'x'", "ALTER USER sst@localhost ACCOUNT LOCK")
 		t.Cleanup(byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = sst:x")(t, n))
 		return bySQL("ALTER USER sst@localhost ACCOUNT UNLOCK")(t, n)
 	}},
@@ -192,8 +192,8 @@ func limitFiles(t *testing.T, n *cluster.Node, most int) {
 
 func bySQL(cure string, fault ...string) latentFault {
 	return func(t *testing.T, n *cluster.Node) func() {
-		scene.Exec(t, n, fault...)
-		return func() { scene.Exec(t, n, cure) }
+		labtest.Exec(t, n, fault...)
+		return func() { labtest.Exec(t, n, cure) }
 	}
 }
 
@@ -240,7 +240,7 @@ func TestAnSSTAndRestartsRaiseNoWarningOfWhatIsToCome(t *testing.T) {
 
 // warnings returns the rules that warn before a harm.
 func warnings(t *testing.T, c *cluster.Cluster) (rules []string) {
-	config := scene.Config(t, c, "host_command = []\nservice.defaults_file = '"+c.Node(1).DefaultsFile+"'\n")
+	config := labtest.Config(t, c, "host_command = []\nservice.defaults_file = '"+c.Node(1).DefaultsFile+"'\n")
 	for _, f := range checkHosts(t, c, "--config", config).Findings {
 		if slices.Contains([]string{"running-out", "restart-fails", "unwritable", "time-zones-differ"}, f.Rule) {
 			t.Log(f.Title)

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,8 +28,8 @@ func TestEachCommandFindsAFaultOrNamesTheGap(t *testing.T) {
 	plain, err := c.Plain(t.Context())
 	must(t, err)
 	for _, n := range []*cluster.Node{member, plain} {
-		scene.Exec(t, n, program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
-		scene.Exec(t, n, "GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR ON *.* TO watch IDENTIFIED BY 'choose a password'",
+		labtest.Exec(t, n, program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
+		labtest.Exec(t, n, "GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR ON *.* TO watch IDENTIFIED BY 'choose a password'",
 			"CREATE DATABASE d", "CREATE TABLE d.t (id INT AUTO_INCREMENT PRIMARY KEY)", "INSERT INTO d.t VALUES (2147480000)")
 	}
 	for kind, n := range map[string]*cluster.Node{"a member": member, "a server without Galera": plain} {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // takeRemedy presses a on a verdict, confirms the plan, and wants the checkout back.
@@ -132,7 +132,7 @@ func evictStarved(t *testing.T, rhythm []pause) {
 		if share == 0 {
 			t.Fatalf("the checkout stands still after the eviction:\n%s", console.Text())
 		}
-		score.AtLeast(t, "% of the calm checkouts after an eviction", 100*share, 30)
+		testkit.AtLeast(t, "% of the calm checkouts after an eviction", 100*share, 30)
 	}
 	console.Shows(`(WARNING|CRITICAL)  db3 .*evicted`)
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 func TestInPodmanTheOfficialEntrypointIsRecoveredAndRolled(t *testing.T) {
@@ -41,7 +41,7 @@ func composed(t *testing.T, maker containers.Maker) {
 	l.Run("kill", "db1", "db2", "db3")
 	l.Run("start", "db1", "db2", "db3") // as the runtime does when the power is back
 	time.Sleep(10 * time.Second)
-	l.recover(&scene.Person{Again: 10})
+	l.recover(&labtest.Person{Again: 10})
 	l.hasAll(acknowledged)
 	l.noHelperIsLeft()
 
@@ -75,7 +75,7 @@ func (l *containerLab) rollUnderLoad() {
 	l.t.Helper()
 	l.exec(0, "DELETE FROM acks.writes")
 	stop := l.load()
-	operator := &scene.Person{Words: []string{"shop"}, Again: 3}
+	operator := &labtest.Person{Words: []string{"shop"}, Again: 3}
 	l.lead(operator, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
 		return a.Roll(ctx, t, inprocess.HostsOf(t), inprocess.Rolling{Drain: time.Second, Settle: time.Second}, audit)
 	})
@@ -87,7 +87,7 @@ func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
 	l.rollUnderLoad()
 	rows := l.rows()
 	l.Run("kill", "db1", "db2", "db3")
-	l.recover(&scene.Person{Again: 10})
+	l.recover(&labtest.Person{Again: 10})
 	l.hasAll(rows)
 	l.noHelperIsLeft()
 

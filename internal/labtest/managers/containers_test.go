@@ -18,10 +18,10 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -135,7 +135,7 @@ func (l *containerLab) target(a *inprocess.App) *config.Target {
 
 // lead runs a procedure with p at the terminal.
 func (l *containerLab) lead(
-	p *scene.Person, procedure func(context.Context, *inprocess.App, *config.Target, *actions.Audit) error,
+	p *labtest.Person, procedure func(context.Context, *inprocess.App, *config.Target, *actions.Audit) error,
 ) {
 	l.t.Helper()
 	in, types := io.Pipe()
@@ -157,7 +157,7 @@ func (l *containerLab) lead(
 	l.t.Log(p.Text())
 }
 
-func (l *containerLab) recover(p *scene.Person) {
+func (l *containerLab) recover(p *labtest.Person) {
 	l.t.Helper()
 	l.lead(p, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
 		return a.Recover(ctx, t, inprocess.HostsOf(t), inprocess.Recover{}, audit)
@@ -201,7 +201,7 @@ func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 	}
 	l.Await(l.Nodes[0], "wsrep_cluster_size", "2")
 	l.exec(0, "INSERT INTO acks.writes VALUES (0, 0)")
-	l.recover(&scene.Person{Again: 3})
+	l.recover(&labtest.Person{Again: 3})
 	l.hasAll([]string{"0/0"})
 	if l.gotSST("db2") {
 		t.Error("db2 rejoined by SST")
@@ -218,7 +218,7 @@ func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
 	l.Follow(l.Nodes[2])
 	l.AwaitWhole()
 	before, stop := l.Nodes[2].IP, l.load()
-	p := &scene.Person{Words: []string{"shop"}, Again: 3}
+	p := &labtest.Person{Words: []string{"shop"}, Again: 3}
 	l.lead(p, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
 		return a.Roll(ctx, t, inprocess.HostsOf(t), inprocess.Rolling{Drain: time.Second, Settle: time.Second}, audit)
 	})
@@ -246,7 +246,7 @@ func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 	l.Run("kill", "db2", "db3")
 	acknowledged := stop()
 	history := l.inspect(l.Nodes[0].IP).Position().UUID
-	p := &scene.Person{Again: 3}
+	p := &labtest.Person{Again: 3}
 	l.recover(p)
 	l.hasAll(acknowledged)
 	l.Await(l.Nodes[0], "wsrep_cluster_state_uuid", history)
@@ -273,7 +273,7 @@ func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	l.Await(l.Nodes[2], "wsrep_local_state_comment", "Synced")
 	l.exec(0, "INSERT INTO acks.writes VALUES (0, 1)")
 	l.exec(2, "INSERT INTO acks.writes VALUES (2, 1)")
-	l.recover(&scene.Person{Side: "db1", Again: 3})
+	l.recover(&labtest.Person{Side: "db1", Again: 3})
 	l.AwaitWhole()
 	if rows := l.rows(); !slices.Equal(rows, []string{"0/1"}) || !l.gotSST("db3") {
 		t.Errorf("rows %q; SST: %v", rows, l.gotSST("db3"))

@@ -14,11 +14,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -79,7 +79,7 @@ func TestUnderPacemakerAHealthyClusterIsOK(t *testing.T) {
 	}
 	var examined struct{ Nodes []doctor.Node }
 	must(t, json.Unmarshal([]byte(run("doctor --format json hosts").Out), &examined))
-	if !slices.Contains(scene.WithStatus(examined.Nodes[0], doctor.OK), "manager") {
+	if !slices.Contains(labtest.WithStatus(examined.Nodes[0], doctor.OK), "manager") {
 		t.Errorf("%+v", examined)
 	}
 	inCharge("hosts", "db1 db2 db3")

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+	"github.com/galeratop/galeratop/internal/labtest"
 )
 
 // operatorSite is a MariaDB of the real mariadb-operator, in a namespace of its own.
@@ -50,7 +50,7 @@ func newOperatorSite(t *testing.T, tls bool) *operatorSite {
 		t.Fatal("the cluster does not come up")
 	}
 	for _, pod := range operatorPods {
-		scene.HasNoTrace(t, pod, s.kubectl("logs", pod, "-c", "mariadb"))
+		labtest.HasNoTrace(t, pod, s.kubectl("logs", pod, "-c", "mariadb"))
 	}
 	s.sql("db-0", "CREATE DATABASE shop; CREATE TABLE shop.orders (id varchar(40) PRIMARY KEY)")
 	return s

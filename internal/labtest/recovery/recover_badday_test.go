@@ -9,16 +9,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE mixed", "CREATE TABLE mixed.t (i INT PRIMARY KEY)",
+	labtest.Exec(t, one, "CREATE DATABASE mixed", "CREATE TABLE mixed.t (i INT PRIMARY KEY)",
 		"INSERT INTO mixed.t VALUES (1)")
 	for _, do := range []error{
 		three.Stop(t.Context()), three.Reinstall(t.Context()), three.Bootstrap(t.Context()),
@@ -29,18 +29,18 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 			t.Fatal(do)
 		}
 	}
-	dry := &scene.Person{}
+	dry := &labtest.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true})
 	if code, ok := inprocess.ExitCode(err); !ok || code == 0 ||
 		!strings.Contains(dry.Text(), "Whose history do you keep?") {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
-	p := &scene.Person{Side: one.Name, Again: 30}
+	p := &labtest.Person{Side: one.Name, Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "mixed.t")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "mixed.t")
 	var i int
 	if err := three.DB().QueryRowContext(t.Context(), "SELECT i FROM mixed.t").Scan(&i); err != nil || i != 1 || three.Transfer() != "SST" || two.Transfer() == "SST" {
 		t.Errorf("row %d, %v; db2 rejoined by %q, db3 by %q", i, err, two.Transfer(), three.Transfer())
@@ -78,7 +78,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	three := c.Node(3)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE stuck", "CREATE TABLE stuck.t (i INT PRIMARY KEY)",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE stuck", "CREATE TABLE stuck.t (i INT PRIMARY KEY)",
 		"INSERT INTO stuck.t VALUES (1)")
 	for _, do := range []error{three.Stop(t.Context()), three.Wipe(t.Context()), three.Launch(t.Context())} {
 		if do != nil {
@@ -87,7 +87,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 	}
 	donor, pid := freezeDonorScript(t, c.Node(1), c.Node(2))
 	three.Crash()
-	p := &scene.Person{Again: 200, Words: []string{"fixed"}}
+	p := &labtest.Person{Again: 200, Words: []string{"fixed"}}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -107,7 +107,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 	default:
 		t.Errorf("the script of %s was never named\n%s", donor.Name, p.Text())
 	}
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "stuck.t")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "stuck.t")
 	t.Logf("donor %s, confirmed steps: %q\n%s", donor.Name, p.Steps, p.Text())
 }

@@ -13,10 +13,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // holdBack keeps a node from applying for a while, as a backup does, so that it is
@@ -66,7 +66,7 @@ func crashAll(t *testing.T, c *cluster.Cluster, r *rand.Rand, graceful bool) str
 func setFlushMode(t *testing.T, c *cluster.Cluster, value string) {
 	t.Helper()
 	for _, n := range c.Nodes() {
-		scene.Exec(t, n, "SET GLOBAL innodb_flush_log_at_trx_commit = "+value)
+		labtest.Exec(t, n, "SET GLOBAL innodb_flush_log_at_trx_commit = "+value)
 		n.SetOption("innodb_flush_log_at_trx_commit", value)
 		if err := n.WriteConfig(); err != nil {
 			t.Fatal(err)
@@ -92,7 +92,7 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 	if os.Getenv("GALERATOP_LAB") == "long" {
 		rounds = 8
 	}
-	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64) // 0 unless .ci/rounds draws one
 	r := rand.New(rand.NewPCG(seed, 1))                               //nolint:gosec // an order of kills, no secret
@@ -101,12 +101,12 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 	for round := range rounds {
 		for _, n := range c.Nodes() {
 			// A crash during DDL would invalidate the node's position.
-			scene.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM acks.writes")
+			labtest.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM acks.writes")
 		}
 		// With 2, commits are in the OS cache, which survives the process; only with 1 are they on disk.
 		flush := []string{"2", "1"}[round%2]
 		setFlushMode(t, c, flush)
-		writes := scene.WriteTo(t, c, round)
+		writes := labtest.WriteTo(t, c, round)
 		time.Sleep(time.Duration(500+r.IntN(1000)) * time.Millisecond)
 		story := ""
 		if r.IntN(2) == 0 {
@@ -133,7 +133,7 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 			different++
 		}
 		begin := time.Now()
-		p := &scene.Person{Again: 30}
+		p := &labtest.Person{Again: 30}
 		if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 			t.Fatalf("round %d (%s, %v): %v\n%s", round, story, at, err, p.Text())
 		}
@@ -153,14 +153,14 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 		if chosen == "" || at[chosen] != most || len(p.Declared) > 0 {
 			t.Fatalf("round %d (%s): chose %q of %v, declared %q\n%s", round, story, chosen, at, p.Declared, p.Text())
 		}
-		scene.AllSynced(t, c)
+		labtest.AllSynced(t, c)
 		for _, n := range c.Nodes() {
 			if lost := writes.Missing(t, n); len(lost) > undone {
 				t.Errorf("round %d (%s, %v, from %s): %s lacks %d confirmed writes: %.500s", round, story, at, chosen, n.Name,
 					len(lost), lost)
 			}
 		}
-		scene.Checksums(t, c, "acks.writes")
+		labtest.Checksums(t, c, "acks.writes")
 		t.Logf("round %d: %s; positions %v; %s first; %d confirmed writes, %d lost; whole again after %v, "+
 			"%d confirmed steps",
 			round, story, at, chosen, len(writes.Rows), len(writes.Missing(t, c.Node(1))),
@@ -182,9 +182,9 @@ func TestPXCIsRecoveredFromASplitBrain(t *testing.T) { healSplitBrain(t, cluster
 // healSplitBrain keeps db1 and db2. If it is witnessed, clients write to both sides during the recovery.
 func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
+	labtest.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
 		"INSERT INTO split.t VALUES (1, 'both')")
-	scene.Exec(t, one, "CREATE DATABASE acks",
+	labtest.Exec(t, one, "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	if err := c.Partition(t.Context(), []*cluster.Node{one, two}, []*cluster.Node{three}); err != nil {
 		t.Fatal(err)
@@ -197,34 +197,34 @@ func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
 	if err := three.WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"); err != nil {
 		t.Fatal(err)
 	}
-	scene.Exec(t, three, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
+	labtest.Exec(t, three, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
 	if err := three.WaitSynced(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	// The same number of writes on both sides: no figure tells them apart.
-	scene.Exec(t, one, "UPDATE split.t SET v = 'kept' WHERE i = 1", "INSERT INTO split.t VALUES (2, 'kept')")
-	scene.Exec(t, three, "UPDATE split.t SET v = 'given up' WHERE i = 1", "INSERT INTO split.t VALUES (3, 'given up')")
+	labtest.Exec(t, one, "UPDATE split.t SET v = 'kept' WHERE i = 1", "INSERT INTO split.t VALUES (2, 'kept')")
+	labtest.Exec(t, three, "UPDATE split.t SET v = 'given up' WHERE i = 1", "INSERT INTO split.t VALUES (3, 'given up')")
 	if err := c.Heal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	var writes *scene.Acknowledged
+	var writes *labtest.Acknowledged
 	if witnessed {
-		writes = scene.WriteTo(t, c, 0)
+		writes = labtest.WriteTo(t, c, 0)
 	}
-	p := &scene.Person{Side: "db2", Again: 30}
+	p := &labtest.Person{Side: "db2", Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	if witnessed {
 		writes.End()
-		scene.Checksums(t, c, "acks.writes")
+		labtest.Checksums(t, c, "acks.writes")
 		givenUp := func(write string) bool { return strings.HasSuffix(write, three.Name) }
 		if lost := slices.DeleteFunc(writes.Missing(t, three), givenUp); len(lost) > 0 {
 			t.Errorf("want every write of the side that is kept, but %d are lost: %.500s", len(lost), lost)
 		}
 	}
-	scene.Checksums(t, c, "split.t")
+	labtest.Checksums(t, c, "split.t")
 	var rows string
 	if err := three.DB().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(i, v ORDER BY i) FROM split.t").
 		Scan(&rows); err != nil || rows != "1kept,2kept" {
@@ -243,11 +243,11 @@ func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
 func TestALostQuorumIsEndedByHand(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "2"))
-	scene.Exec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)",
 		"INSERT INTO quorum.t VALUES (1)")
 	for _, n := range c.Nodes() {
 		// A crash during DDL would invalidate the node's position.
-		scene.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM quorum.t")
+		labtest.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM quorum.t")
 	}
 	c.Node(2).Crash()
 	c.Node(3).Crash()
@@ -255,7 +255,7 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 		t.Fatal(err)
 	}
 	// A dry run reads, runs nothing, and says so by its exit code.
-	dry := &scene.Person{}
+	dry := &labtest.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	recognised := json.Unmarshal([]byte(dry.Text()), &m) == nil && m.Situation == "no-primary"
@@ -265,12 +265,12 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitAsk {
 		t.Errorf("the dry run ended with %v", err)
 	}
-	p := &scene.Person{Again: 30}
+	p := &labtest.Person{Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "quorum.t")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "quorum.t")
 	// Their hosts show that the others are stopped, so no declaration is needed.
 	if len(p.Declared) > 0 || len(p.Steps) != 1 || !strings.HasPrefix(p.Steps[0], "Make the component of db1") {
 		t.Errorf("declared %q, confirmed %q\n%s", p.Declared, p.Steps, p.Text())
@@ -286,21 +286,21 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	one, three := c.Node(1), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)",
+	labtest.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)",
 		"INSERT INTO votes.t VALUES (1, 1), (2, 2)", "GRANT SELECT ON votes.* TO ops") // to compare the survivors
-	scene.Exec(t, three, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM votes.t",
+	labtest.Exec(t, three, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM votes.t",
 		"SET SESSION wsrep_on = OFF", "DELETE FROM votes.t WHERE i = 2")
-	scene.Exec(t, one, "UPDATE votes.t SET v = 3 WHERE i = 2")
+	labtest.Exec(t, one, "UPDATE votes.t SET v = 3 WHERE i = 2")
 	if err := three.WaitStatus(t.Context(), "wsrep_local_state", "5"); err != nil {
 		t.Fatal(err)
 	}
-	p := &scene.Person{Again: 30}
+	p := &labtest.Person{Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "votes.t")
-	whole := &scene.Person{}
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "votes.t")
+	whole := &labtest.Person{}
 	if err := whole.Recovers(t, c, inprocess.Recover{Dry: true}); err != nil ||
 		!strings.Contains(whole.Text(), "DONE         The cluster is complete. db1, db2 and db3") {
 		t.Errorf("%v\n%s", err, whole.Text())
@@ -315,7 +315,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	one, three := c.Node(1), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE founded", "CREATE TABLE founded.t (i INT PRIMARY KEY)",
+	labtest.Exec(t, one, "CREATE DATABASE founded", "CREATE TABLE founded.t (i INT PRIMARY KEY)",
 		"INSERT INTO founded.t VALUES (1)")
 	if err := three.Stop(t.Context()); err != nil {
 		t.Fatal(err)
@@ -326,14 +326,14 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	if err := three.Bootstrap(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	scene.Exec(t, three, "INSERT INTO founded.t VALUES (2)")
-	scene.Exec(t, one, "INSERT INTO founded.t VALUES (3)")
-	p := &scene.Person{Side: "db1", Again: 30}
+	labtest.Exec(t, three, "INSERT INTO founded.t VALUES (2)")
+	labtest.Exec(t, one, "INSERT INTO founded.t VALUES (3)")
+	p := &labtest.Person{Side: "db1", Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "founded.t")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "founded.t")
 	askedForSide := strings.Contains(p.Text(), "Type db1 or db2 or db3;")
 	if got := three.Transfer(); got != "SST" || !askedForSide || len(p.Steps) != 1 {
 		t.Errorf("db3 rejoined by %q after %q\n%s", got, p.Steps, p.Text())
@@ -351,7 +351,7 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 	if err := c.Node(1).Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	dry := &scene.Person{}
+	dry := &labtest.Person{}
 	err = dry.Recovers(t, c, inprocess.Recover{Dry: true})
 	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitWatch ||
 		!strings.Contains(dry.Text(), "Stop the arbitrator on the host of") ||
@@ -361,11 +361,11 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 	if err := g.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	p := &scene.Person{Words: []string{allStopped}, Again: 30}
+	p := &labtest.Person{Words: []string{allStopped}, Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	t.Logf("confirmed steps: %q, declared %q", p.Steps, p.Declared)
 }
 
@@ -378,7 +378,7 @@ func TestANodeWhoseGaleraWasSwitchedOffIsNotStarted(t *testing.T) {
 	must(t, c.Node(2).Stop(t.Context()))
 	c.Node(2).SetOption("wsrep_on", "OFF")
 	must(t, c.Node(2).WriteConfig())
-	dry := &scene.Person{}
+	dry := &labtest.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	recognised := json.Unmarshal([]byte(dry.Text()), &m) == nil && m.Situation == "held-up"

@@ -12,9 +12,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // serviceByFiles returns hosts whose commands are real processes, so that they can be locked. A start asks the test
@@ -23,7 +23,7 @@ func serviceByFiles(t *testing.T, c *cluster.Cluster) (hosts actions.Hosts, star
 	t.Helper()
 	dir := t.TempDir()
 	const ask = `echo "$1 $2" >>"$0/asked"; while [ ! -e "$0/$2" ]; do sleep 0.2; done`
-	hosts = scene.Hosts(c)
+	hosts = labtest.Hosts(c)
 	hosts.Transport, hosts.Custom = host.Transport{Prefix: []string{}}, map[host.Operation][]string{}
 	for _, op := range []host.Operation{host.Start, host.Bootstrap} {
 		hosts.Custom[op] = []string{"sh", "-c", ask, dir, string(op), "{host}"}
@@ -62,7 +62,7 @@ func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
 		n.Crash()
 	}
 	hosts, started := serviceByFiles(t, c)
-	people := []*scene.Person{
+	people := []*labtest.Person{
 		{Again: 30, Hosts: &hosts, State: t.TempDir()},
 		{Again: 30, Hosts: &hosts, State: t.TempDir()},
 	}
@@ -83,5 +83,5 @@ func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
 	if machine, _ := os.Hostname(); !strings.Contains(seen, "@"+machine) {
 		t.Errorf("nobody was told of the other:\n%s", seen)
 	}
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 }

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
@@ -35,7 +35,7 @@ type splitBrain struct {
 
 func (s *splitBrain) create() {
 	columns, _ := witness.AllColumns()
-	scene.Exec(s.T, s.c.Node(1), "DROP DATABASE IF EXISTS s", "CREATE DATABASE s", "USE s",
+	labtest.Exec(s.T, s.c.Node(1), "DROP DATABASE IF EXISTS s", "CREATE DATABASE s", "USE s",
 		"CREATE TABLE marks (mark VARCHAR(30) PRIMARY KEY, side TEXT)",
 		"CREATE TABLE kinds (id INT PRIMARY KEY, side TEXT, "+columns+")",
 		"CREATE TABLE orders (id SERIAL, side TEXT)", "CREATE TABLE items (id SERIAL, order_id BIGINT, side TEXT)",
@@ -51,13 +51,13 @@ func (s *splitBrain) create() {
 
 func (s *splitBrain) fill(n *cluster.Node, rows int) {
 	for range rows {
-		scene.Exec(s.T, n, "INSERT INTO s.filler (b) VALUES (REPEAT('x', 100000))")
+		labtest.Exec(s.T, n, "INSERT INTO s.filler (b) VALUES (REPEAT('x', 100000))")
 	}
 }
 
 func (s *splitBrain) part(byRestart bool) {
 	ctx, n := s.Context(), s.c.Node(3)
-	scene.Exec(s.T, n, "SET wsrep_sync_wait = 1", "SELECT * FROM s.log", "SET wsrep_sync_wait = 0")
+	labtest.Exec(s.T, n, "SET wsrep_sync_wait = 1", "SELECT * FROM s.log", "SET wsrep_sync_wait = 0")
 	if byRestart {
 		must(s.T, n.Stop(ctx))
 		must(s.T, n.SetSafeToBootstrap(true))
@@ -65,7 +65,7 @@ func (s *splitBrain) part(byRestart bool) {
 	} else {
 		must(s.T, s.c.Partition(ctx, s.c.Nodes()[:2], s.c.Nodes()[2:]))
 		must(s.T, n.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
-		scene.Exec(s.T, n, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
+		labtest.Exec(s.T, n, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
 	}
 	must(s.T, n.WaitSynced(ctx))
 	must(s.T, s.c.Node(1).WaitStatus(ctx, "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
@@ -93,7 +93,7 @@ func (s *splitBrain) write(n *cluster.Node, side string, firstID, count int) {
 			statements = statements[:4]
 		}
 		mark := fmt.Sprintf("%s-%d.", side, i)
-		scene.Exec(s.T, n, "USE s", "SET @s = '"+side+"'", "BEGIN", statements[s.random.IntN(len(statements))],
+		labtest.Exec(s.T, n, "USE s", "SET @s = '"+side+"'", "BEGIN", statements[s.random.IntN(len(statements))],
 			"INSERT INTO marks VALUES ('"+mark+"', @s)", "COMMIT")
 		if side == "lost" {
 			at, err := n.Status(s.Context(), "wsrep_last_committed")
@@ -135,12 +135,12 @@ func (s *splitBrain) play(byRestart bool) {
 	s.write(kept, "kept", 1000, 20+s.random.IntN(60))
 	s.write(lost, "lost", 2000, 120)
 	if !s.disjoint {
-		scene.Exec(s.T, kept, "ALTER TABLE s.altered MODIFY a TEXT AFTER side")
-		scene.Exec(s.T, lost, "CREATE OR REPLACE USER late IDENTIFIED BY 'hunter2'")
+		labtest.Exec(s.T, kept, "ALTER TABLE s.altered MODIFY a TEXT AFTER side")
+		labtest.Exec(s.T, lost, "CREATE OR REPLACE USER late IDENTIFIED BY 'hunter2'")
 	}
 	lostRows := s.rows(lost, "side = 'lost'")
 	must(s.T, s.c.Heal(s.Context()))
-	p := &scene.Person{Side: "db1", Again: 30, Words: []string{"skip the unsaved writes of db3"}}
+	p := &labtest.Person{Side: "db1", Again: 30, Words: []string{"skip the unsaved writes of db3"}}
 	err := p.Recovers(s.T, s.c, inprocess.Recover{})
 	path := regexp.MustCompile(`/\S+\.gtw`).FindString(p.Text())
 	if err != nil || path == "" || !strings.Contains(p.Text(), "s.kinds") {
@@ -204,6 +204,6 @@ func TestLostWritesAreRestoredOrListed(t *testing.T) {
 			s.disjoint, s.overflow = seed%3 == 0, seed%7 == 6
 			s.play(seed%2 == 0)
 		})
-		scene.AllSynced(t, c)
+		labtest.AllSynced(t, c)
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 // keepOrdering has clients write twice around a slow read, for which they took their snapshot earlier. After an error
@@ -53,8 +53,8 @@ func keepOrdering(t *testing.T, nodes []*cluster.Node) (stop func() int64) {
 }
 
 func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
+	c := labtest.PatientCluster(t)
+	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_300000",
 		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)",
@@ -87,8 +87,8 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 	}
 
 	t.Log("careless clients are not harmed, and CALLs on another table do not count")
-	scene.Exec(t, c.Node(1), "CALL shop.elsewhere()")
-	scene.Checksums(t, c, "shop.orders")
+	labtest.Exec(t, c.Node(1), "CALL shop.elsewhere()")
+	labtest.Checksums(t, c, "shop.orders")
 	stop := keepOrdering(t, c.Nodes())
 	wantAtOnce("a", "shop")
 	t.Logf("%d transactions got an error", stop())
@@ -113,19 +113,19 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 	wantAtOnce("b", "at-once", "shop")
 
 	t.Log("the routines cannot be read")
-	scene.Exec(t, c.Node(1), "DROP PROCEDURE shop.tally", "REVOKE SELECT ON *.* FROM ops@'%'",
+	labtest.Exec(t, c.Node(1), "DROP PROCEDURE shop.tally", "REVOKE SELECT ON *.* FROM ops@'%'",
 		"GRANT SELECT ON shop.* TO ops@'%'")
-	scene.Checksums(t, c, "shop.orders")
+	labtest.Checksums(t, c, "shop.orders")
 	wantNodeByNode()
 }
 
 func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
+	c := labtest.PatientCluster(t)
+	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT, d INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_1000",
 		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)")
-	scene.Checksums(t, c, "shop.orders")
+	labtest.Checksums(t, c, "shop.orders")
 	wantInUse := func(column string, answers ...string) {
 		t.Helper()
 		o := inprocess.Alter{Statement: fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)}
@@ -160,8 +160,8 @@ func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *te
 
 	t.Log("the same statement finishes an interrupted change, by either way")
 	for column, answers := range map[string][]string{"b": {"shop"}, "c": {"node-by-node", "shop"}} {
-		scene.Exec(t, c.Node(1), fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s) IGNORED", column))
-		scene.Checksums(t, c, "shop.orders")
+		labtest.Exec(t, c.Node(1), fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s) IGNORED", column))
+		labtest.Checksums(t, c, "shop.orders")
 		wantInUse(column, answers...)
 	}
 }

@@ -13,14 +13,14 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
@@ -35,7 +35,7 @@ func alterLab(
 	out.Input, out.Interrupt = hands, cancel
 	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
 	o.Drain, o.MaxStall = 2*time.Second, time.Second
-	err := a.Alter(ctx, scene.Target(t, a, c, more), o, audit)
+	err := a.Alter(ctx, labtest.Target(t, a, c, more), o, audit)
 	t.Logf("%v\n%s", err, out)
 	return err
 }
@@ -57,19 +57,19 @@ func nodesWith(t *testing.T, c *cluster.Cluster, table, text string) string {
 const mayAlter = "GRANT SELECT, ALTER ON *.* TO ops@'%'"
 
 func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.PrepareSysbench(t, c)
-	scene.Exec(t, c.Node(1), append([]string{mayAlter}, witness.Schema...)...)
+	c := labtest.PatientCluster(t)
+	labtest.PrepareSysbench(t, c)
+	labtest.Exec(t, c.Node(1), append([]string{mayAlter}, witness.Schema...)...)
 	for id := 50_001; id < 2_000_000; id += 50_000 {
 		const fill = "INSERT INTO sbtest.sbtest1 SELECT NULL, CRC32(seq) DIV 4, MD5(seq), '' FROM sbtest.seq_%d_to_%d"
-		scene.Exec(t, c.Node(1), fmt.Sprintf(fill, id, id+49_999))
+		labtest.Exec(t, c.Node(1), fmt.Sprintf(fill, id, id+49_999))
 	}
-	scene.Checksums(t, c, "sbtest.sbtest1")
-	f := scene.StartFront(t, c, nil)
+	labtest.Checksums(t, c, "sbtest.sbtest1")
+	f := labtest.StartFront(t, c, nil)
 	during := func(what string, change func()) (pause time.Duration, results map[string]int) {
 		clients, stop := witness.Start(t, f.Binds, f.Binds)
 		defer stop()
-		load := scene.StartTransactions(t, f.Binds...)
+		load := labtest.StartTransactions(t, f.Binds...)
 		began := time.Now()
 		change()
 		load.AwaitMore(t)
@@ -84,24 +84,24 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.TOML(), o,
 			&program.Typist{Answers: []string{"shop", "q"}}))
 	})
-	score.Within(t, "between two writes while an index is added node by node", pause, time.Second)
+	testkit.Within(t, "between two writes while an index is added node by node", pause, time.Second)
 	if len(results) != 1 {
 		t.Errorf("want no transaction to fail, got %v", results)
 	}
 	if has, held := nodesWith(t, c, "sbtest.sbtest1", "by_k"), f.Held(); has != "db1 db2 db3" || held != "" {
 		t.Errorf("the index is on %q; out afterwards: %q", has, held)
 	}
-	scene.AllSynced(t, c)
-	scene.Exec(t, c.Node(1), "DROP INDEX by_k ON sbtest.sbtest1")
-	plain, _ := during("plain ALTER", func() { scene.Exec(t, c.Node(1), "CREATE INDEX by_k ON sbtest.sbtest1 (k)") })
-	score.AtLeast(t, "times as long that a plain ALTER stops the writes", plain.Seconds()/pause.Seconds(), 1)
-	scene.Checksums(t, c, "sbtest.sbtest1")
+	labtest.AllSynced(t, c)
+	labtest.Exec(t, c.Node(1), "DROP INDEX by_k ON sbtest.sbtest1")
+	plain, _ := during("plain ALTER", func() { labtest.Exec(t, c.Node(1), "CREATE INDEX by_k ON sbtest.sbtest1 (k)") })
+	testkit.AtLeast(t, "times as long that a plain ALTER stops the writes", plain.Seconds()/pause.Seconds(), 1)
+	labtest.Checksums(t, c, "sbtest.sbtest1")
 }
 
 func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
-	f := scene.StartFront(t, c, nil)
+	c := labtest.PatientCluster(t)
+	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
+	f := labtest.StartFront(t, c, nil)
 	out := &program.Typist{Answers: []string{"node-by-node", "shop"}}
 	ended := make(chan error, 1)
 	go func() {
@@ -144,12 +144,12 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 }
 
 func TestDDLRunOnARealCluster(t *testing.T) {
-	c, audit := scene.PatientCluster(t), actiontest.TempAudit(t)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)",
+	c, audit := labtest.PatientCluster(t), actiontest.TempAudit(t)
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)",
 		"GRANT SELECT ON *.* TO ops@'%'",
 		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
 		"CREATE TABLE shop.T LIKE shop.users", "INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
-	scene.Checksums(t, c, "shop.t")
+	labtest.Checksums(t, c, "shop.t")
 	add := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD INDEX (a)"}
 	run := func(o inprocess.Alter, answers ...string) error {
 		return alterLab(t, c, audit, "", o, &program.Typist{Answers: append(answers, "q", "q")})
@@ -176,18 +176,18 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 		expect("KEY `a_2`", "", true)
 	}
 
-	scene.Exec(t, c.Node(1), "GRANT ALTER ON other.* TO ops@'%'")
+	labtest.Exec(t, c.Node(1), "GRANT ALTER ON other.* TO ops@'%'")
 	if err := run(add); err == nil || errors.Is(err, walkthrough.ErrLeft) {
 		t.Errorf("not refused without ALTER: %v", err)
 	}
 	t.Log("a change that the server denies gives its node back")
-	scene.Exec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'") // another table for the server, but maybe the same for us
+	labtest.Exec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'") // another table for the server, but maybe the same for us
 	if err := run(add, "node-by-node", "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
 		t.Fatal(err)
 	}
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	expect("KEY `a`", "", false)
-	scene.Exec(t, c.Node(1), mayAlter)
+	labtest.Exec(t, c.Node(1), mayAlter)
 
 	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
 		if err := run(inprocess.Alter{Statement: "ALTER TABLE shop.t " + only}); err == nil ||
@@ -198,12 +198,12 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 
 	leaveHalfWay()
 	actiontest.Must(t, run(inprocess.Alter{Undo: true}, "shop"))
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	expect("KEY `a`", "", false)
 
 	leaveHalfWay()
 	actiontest.Must(t, run(add, "shop"))
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	expect("KEY `a`", "db1 db2 db3", false)
 	expect("KEY `a_2`", "", false)
 
@@ -222,20 +222,20 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	}
 	_, err = holder.ExecContext(t.Context(), "UNLOCK TABLES")
 	actiontest.Must(t, errors.Join(err, holder.Close()))
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	actiontest.Must(t, run(instant, "shop"))
 	expect("`note`", "db1 db2 db3", false)
 }
 
 func TestAChangeNodeByNodeReachesAnAsynchronousReplica(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
-	scene.Exec(t, c.Node(1), mayAlter)
-	scene.AllSynced(t, c)
+	labtest.Exec(t, c.Node(1), mayAlter)
+	labtest.AllSynced(t, c)
 	replica, err := c.Plain(t.Context())
 	actiontest.Must(t, err)
-	scene.Exec(t, replica, "SET GLOBAL server_id = 98")
+	labtest.Exec(t, replica, "SET GLOBAL server_id = 98")
 	actiontest.Must(t, replica.Follow(t.Context(), c.Node(2)))
-	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
 	o := inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}
 	hands := &program.Typist{Answers: []string{"node-by-node", "shop", "q"}}
 	actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 )
@@ -72,21 +72,21 @@ func advisedBy(t *testing.T, c *cluster.Cluster, rule string) (*cluster.Node, st
 func printedLab(t *testing.T, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
 	c := cluster.Start(t, 3, append(options, cluster.WithOption("loose_plugin_wsrep_provider", "ON"))...)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
-	scene.Checksums(t, c, "acks.writes")
+	labtest.Checksums(t, c, "acks.writes")
 	return c
 }
 
 // underWrites requires that the cluster is complete after do, and has each write that a node has acknowledged.
 func underWrites(t *testing.T, c *cluster.Cluster, round int, do func()) {
 	t.Helper()
-	clients := scene.WriteTo(t, c, round)
+	clients := labtest.WriteTo(t, c, round)
 	do()
 	time.Sleep(time.Second)
 	clients.End()
-	scene.AllSynced(t, c)
-	scene.Checksums(t, c, "acks.writes")
+	labtest.AllSynced(t, c)
+	labtest.Checksums(t, c, "acks.writes")
 	if lost := clients.Missing(t, c.Node(1)); len(lost) > 0 || len(clients.Rows) == 0 {
 		t.Errorf("%d of %d writes are lost", len(lost), len(clients.Rows))
 	}
@@ -105,14 +105,14 @@ func TestFixedStatementsKeepARealClusterWhole(t *testing.T) {
 
 func TestDoctorsStatementsKeepARealClusterWhole(t *testing.T) {
 	c := printedLab(t)
-	underWrites(t, c, 1, func() { scene.CloseAllGaps(t, c.Nodes(), c.Addresses()) })
+	underWrites(t, c, 1, func() { labtest.CloseAllGaps(t, c.Nodes(), c.Addresses()) })
 }
 
 func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
 	c := printedLab(t, cluster.WithPartitions()) // the group has TLS
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
 	t.Run("wsrep is off", func(t *testing.T) {
-		scene.Exec(t, three, "SET GLOBAL wsrep_on = OFF")
+		labtest.Exec(t, three, "SET GLOBAL wsrep_on = OFF")
 		n, statement := advisedBy(t, c, "unreplicated")
 		paste(t, n, statement)
 		underWrites(t, c, 1, func() {}) // its clients connect anew, as the finding says
@@ -120,7 +120,7 @@ func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
 	t.Run("one node has all the weight", func(t *testing.T) {
 		underWrites(t, c, 2, func() {
 			for i, n := range []*cluster.Node{two, three} {
-				scene.Exec(t, n, "SET GLOBAL wsrep_provider_options = 'pc.weight=0'")
+				labtest.Exec(t, n, "SET GLOBAL wsrep_provider_options = 'pc.weight=0'")
 				must(t, one.WaitStatus(t.Context(), "wsrep_cluster_weight", []string{"2", "1"}[i]))
 			}
 			_, statement := advisedBy(t, c, "stop-loses-quorum")
@@ -151,7 +151,7 @@ func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
 			paste(t, first, statement)
 			must(t, first.WaitSynced(t.Context()))
 			must(t, c.Heal(t.Context()))
-			scene.AllSynced(t, c)
+			labtest.AllSynced(t, c)
 		})
 	})
 }
@@ -160,10 +160,10 @@ func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
 func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
 	c := printedLab(t)
 	one := c.Node(1)
-	scene.Exec(t, one, "CREATE TABLE acks.local (id INT PRIMARY KEY, n INT) ENGINE=MyISAM",
+	labtest.Exec(t, one, "CREATE TABLE acks.local (id INT PRIMARY KEY, n INT) ENGINE=MyISAM",
 		"INSERT INTO acks.local VALUES (1, 0)",
 		"CREATE TABLE acks.unused (id INT PRIMARY KEY) ENGINE=MyISAM")
-	scene.Checksums(t, c, "acks.writes")
+	labtest.Checksums(t, c, "acks.writes")
 	var checked report.Report
 	got := program.Command(t, append([]string{"report", "--format", "json", "--schema", "acks", "-u", "lab", "-plab"},
 		c.Addresses()...)...)
@@ -173,7 +173,7 @@ func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
 		for _, f := range checked.Checked.Findings {
 			if f.SQL != "" {
 				paste(t, one, f.SQL)
-				scene.Exec(t, one, "UPDATE acks.local SET n = n + 1")
+				labtest.Exec(t, one, "UPDATE acks.local SET n = n + 1")
 				ran++
 			}
 		}
@@ -184,12 +184,12 @@ func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
 }
 
 func TestThePrintedCommandsOfDDLAndExplainAddTheirIndex(t *testing.T) {
-	c := scene.PatientCluster(t)
+	c := labtest.PatientCluster(t)
 	const table = "shop.`it's $t`"
-	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", mayAlter, "CREATE TABLE "+table+" (id INT PRIMARY KEY, a INT, b INT)",
+	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", mayAlter, "CREATE TABLE "+table+" (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO "+table+" SELECT seq, seq, seq FROM shop.seq_1_to_20000", "ANALYZE TABLE "+table)
-	scene.Exec(t, c.Node(3), "SET wsrep_sync_wait = 1", "SELECT 1 FROM "+table+" LIMIT 1")
-	config := scene.Config(t, c, "")
+	labtest.Exec(t, c.Node(3), "SET wsrep_sync_wait = 1", "SELECT 1 FROM "+table+" LIMIT 1")
+	config := labtest.Config(t, c, "")
 	for column, args := range map[string][]string{
 		"(`a`)": {"ddl", "--max-stall", "1ns", "-e", "CREATE INDEX by_a ON " + table + " (a)"},
 		"(`b`)": {"explain", "-e", "SELECT * FROM " + table + " WHERE b = 7"},
@@ -211,6 +211,6 @@ func TestThePrintedCommandsOfDDLAndExplainAddTheirIndex(t *testing.T) {
 		if got := nodesWith(t, c, table, column); err != nil || got != "db1 db2 db3" {
 			t.Fatalf("%s: %v; the index is on %q\n%s", line, err, got, x.Text())
 		}
-		scene.AllSynced(t, c)
+		labtest.AllSynced(t, c)
 	}
 }

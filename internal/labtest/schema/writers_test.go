@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // keepWriting has one worker hold the table all the time. stop returns the longest wait of a writer to another table.
@@ -40,8 +40,8 @@ func keepWriting(t *testing.T, n *cluster.Node) (stop func() time.Duration) {
 }
 
 func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
-	c := scene.PatientCluster(t)
-	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
+	c := labtest.PatientCluster(t)
+	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO shop.jobs SELECT seq, seq, seq FROM shop.seq_1_to_20000",
 		"CREATE TABLE shop.counter (id INT PRIMARY KEY, a INT) SELECT 1 AS id, 0 AS a")
 	for column, answers := range map[string][]string{
@@ -61,10 +61,10 @@ func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
 		}()
 		err := alterLab(t, c, actiontest.TempAudit(t), "", add, hands)
 		longest, has := stop(), nodesWith(t, c, "shop.jobs", "by_"+column)
-		score.Within(t, "that a writer waits for an index without a balancer", longest, 5*time.Second)
+		testkit.Within(t, "that a writer waits for an index without a balancer", longest, 5*time.Second)
 		if err != nil || has != "db1 db2 db3" {
 			t.Errorf("%q: want the index on all nodes, got it on %q, and the error %v", answers, has, err)
 		}
-		scene.AllSynced(t, c)
+		labtest.AllSynced(t, c)
 	}
 }

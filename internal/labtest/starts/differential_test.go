@@ -24,9 +24,9 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -192,7 +192,7 @@ type bench struct {
 func newBench(t *testing.T, c *cluster.Cluster, joiners int) *bench {
 	t.Helper()
 	b := &bench{donor: c.Node(1), donorData: filepath.Join(c.Dir, "donor")}
-	b.target = scene.Target(t, inprocess.New(inprocess.Setup{}), c, "")
+	b.target = labtest.Target(t, inprocess.New(inprocess.Setup{}), c, "")
 	member, err := c.Add(t.Context())
 	must(t, err)
 	// A joiner gets an IST only if the donor's gcache begins well before its position.

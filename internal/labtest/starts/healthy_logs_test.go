@@ -3,8 +3,8 @@ package starts
 import (
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 func TestHealthyStartsLogNoCause(t *testing.T) {
@@ -18,6 +18,6 @@ func TestHealthyStartsLogNoCause(t *testing.T) {
 		must(t, n.Start(t.Context()))
 	}
 	for _, n := range c.Nodes() {
-		scene.HasNoTrace(t, n.Name, n.Log())
+		labtest.HasNoTrace(t, n.Name, n.Log())
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -71,20 +71,20 @@ func aNamesakeIsDown(t *testing.T, c *cluster.Cluster) {
 
 func namesakesAreSplit(t *testing.T, c *cluster.Cluster) {
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
-	scene.Exec(t, two, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY)")
+	labtest.Exec(t, two, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY)")
 	must(t, c.Partition(t.Context(), []*cluster.Node{two, three}, []*cluster.Node{one}))
 	must(t, two.WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
 	must(t, one.WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"))
-	scene.Exec(t, one, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
+	labtest.Exec(t, one, "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'")
 	must(t, one.WaitSynced(t.Context()))
-	scene.Exec(t, one, "INSERT INTO split.t VALUES (1)")
-	scene.Exec(t, two, "INSERT INTO split.t VALUES (2)")
+	labtest.Exec(t, one, "INSERT INTO split.t VALUES (1)")
+	labtest.Exec(t, two, "INSERT INTO split.t VALUES (2)")
 	must(t, c.Heal(t.Context()))
-	p := &scene.Person{Side: strings.TrimSuffix(two.Address, ":3306"), Again: 30}
+	p := &labtest.Person{Side: strings.TrimSuffix(two.Address, ":3306"), Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
-	scene.AllSynced(t, c)
+	labtest.AllSynced(t, c)
 	var rows string
 	if err := one.DB().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(i) FROM split.t").Scan(&rows); err != nil || rows != "2" {
 		t.Errorf("%q, %v", rows, err)

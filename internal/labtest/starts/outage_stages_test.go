@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
 func TestAColdCheckSaysWhyAServerEnded(t *testing.T) {
@@ -63,13 +63,13 @@ func TestAColdCheckSaysWhyTheGroupRefusesANode(t *testing.T) {
 		{"old protocol", "provider-version", "db2", func(l *outageLab) { l.fresh().provider("repl.proto_max=9").fails() }},
 		{"IST port closed", "ist-unreachable", "db1", func(l *outageLab) {
 			must(l.T, l.joined().joiner.Stop(l.Context()))
-			scene.Exec(l.T, l.donor, "INSERT INTO d.t VALUES (1)")
+			labtest.Exec(l.T, l.donor, "INSERT INTO d.t VALUES (1)")
 			must(l.T, l.joiner.RejectPorts(l.Context(), "4568"))
 			l.launch()
 		}},
 		{"voted out", "outvoted", "db2", func(l *outageLab) {
-			scene.Exec(l.T, l.joined().joiner, "SET wsrep_on=OFF", "INSERT INTO d.t VALUES (2)", "SET wsrep_on=ON")
-			scene.Exec(l.T, l.donor, "INSERT INTO d.t VALUES (2)")
+			labtest.Exec(l.T, l.joined().joiner, "SET wsrep_on=OFF", "INSERT INTO d.t VALUES (2)", "SET wsrep_on=ON")
+			labtest.Exec(l.T, l.donor, "INSERT INTO d.t VALUES (2)")
 		}},
 		{"ahead of the group", "ahead", "db2", func(l *outageLab) {
 			must(l.T, l.joined().joiner.Stop(l.Context()))
@@ -82,7 +82,7 @@ func TestAColdCheckSaysWhyTheGroupRefusesANode(t *testing.T) {
 		{"evicted", "evicted", "db2", func(l *outageLab) {
 			status, err := l.joined().joiner.Status(l.Context(), "wsrep_gcomm_uuid")
 			must(l.T, err)
-			scene.Exec(l.T, l.donor, "SET GLOBAL wsrep_provider_options='evs.evict="+status["wsrep_gcomm_uuid"]+"'")
+			labtest.Exec(l.T, l.donor, "SET GLOBAL wsrep_provider_options='evs.evict="+status["wsrep_gcomm_uuid"]+"'")
 		}},
 	}, cluster.WithPartitions(), cluster.WithTLS())
 }
@@ -91,7 +91,7 @@ const sstAccount = "SET GLOBAL wsrep_sst_auth='lab:lab'"
 
 // byBackup has the joiner ask for an SST by mariadb-backup.
 func (l *outageLab) byBackup() *outageLab {
-	scene.Exec(l.T, l.donor, sstAccount)
+	labtest.Exec(l.T, l.donor, sstAccount)
 	// socat would listen on all addresses, and other clusters share this host.
 	return l.fresh().option("wsrep_sst_method", "mariabackup").sstOption("sockopt", ",bind="+ipOf(l.joiner))
 }
@@ -135,7 +135,7 @@ func TestAColdCheckSaysWhatOnTheHostsStopsAnSST(t *testing.T) {
 			l.ends()
 		}},
 		{"joiner's disk", "space", "db2", func(l *outageLab) {
-			scene.Exec(l.T, l.donor, "CREATE TABLE d.big (id INT PRIMARY KEY, v TEXT)",
+			labtest.Exec(l.T, l.donor, "CREATE TABLE d.big (id INT PRIMARY KEY, v TEXT)",
 				"INSERT INTO d.big SELECT seq, REPEAT('x', 4000) FROM d.seq_1_to_2000")
 			must(l.T, l.byBackup().joiner.Wipe(l.Context()))
 			l.smallDisk(l.joiner, 28)

@@ -15,8 +15,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 	"github.com/galeratop/galeratop/model"
 )
@@ -48,7 +48,7 @@ func runStages(t *testing.T, stages []stage, options ...cluster.Option) {
 	c := cluster.Start(t, 2, append(options, cluster.WithProvider("pc.wait_prim_timeout=PT3S"))...)
 	lab := outageLab{t, c, c.Node(1), c.Node(2), &joinerLogs{}}
 	lab.donor.SetOption("wsrep_provider_options", "pc.weight=5")
-	scene.Exec(t, lab.donor, "SET GLOBAL wsrep_provider_options='pc.weight=5'", "CREATE DATABASE d",
+	labtest.Exec(t, lab.donor, "SET GLOBAL wsrep_provider_options='pc.weight=5'", "CREATE DATABASE d",
 		"CREATE TABLE d.t (id INT PRIMARY KEY)")
 	must(t, lab.joiner.Stop(t.Context()))
 	for _, s := range stages {
@@ -208,7 +208,7 @@ func (l *outageLab) until(what string, done func() bool) {
 
 // onDonor changes a variable for this stage.
 func (l *outageLab) onDonor(set, undo string) *outageLab {
-	scene.Exec(l.T, l.donor, set)
+	labtest.Exec(l.T, l.donor, set)
 	l.Cleanup(func() { must(l.T, l.donor.Exec(context.Background(), undo)) })
 	return l
 }

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 // lostSite is how the first site loses all others, which have the majority.
@@ -79,8 +79,8 @@ func playSites(t *testing.T, product *systemd.Product, story lostSite) {
 	}
 	lost, unlisted := s.salvage()
 	t.Logf("%d rows were lost; the answers were %q", lost, s.answers)
-	score.AtMost(t, "answers before the lost site returns", float64(s.vain), 4)
-	score.AtMost(t, "further answers until the first site serves", float64(s.toServe-s.vain), 4)
+	testkit.AtMost(t, "answers before the lost site returns", float64(s.vain), 4)
+	testkit.AtMost(t, "further answers until the first site serves", float64(s.toServe-s.vain), 4)
 	if unlisted > 0 {
 		t.Errorf("%d lost rows are neither restored nor listed", unlisted)
 	}

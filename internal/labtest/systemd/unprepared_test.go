@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -229,7 +229,7 @@ func TestUnderSystemdAPlainCrashTakesSixtyLines(t *testing.T) {
 		b.screen.Reset()
 		ours := firstWrite(b.recover)
 		lines := strings.Count(strings.TrimSpace(b.screen.String()), "\n") + 1
-		score.AtMost(t, "times as long as a script until the first write after a crash", ours/script, 1.3)
+		testkit.AtMost(t, "times as long as a script until the first write after a crash", ours/script, 1.3)
 		if lines > 60 {
 			t.Fatalf("%d lines", lines)
 		}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -143,7 +143,7 @@ func blameDisk(o *model.Outage, node string, h *Host) {
 		setCause(o, CauseByID(CauseSpace))
 		o.Refuted = ""
 		o.Witness, o.File, o.At = node, diskReading, time.Time{}
-		o.Line = phrase.Bytes(h.Free) + " free of " + phrase.Bytes(h.Total)
+		o.Line = humanize.Bytes(h.Free) + " free of " + humanize.Bytes(h.Total)
 	}
 }
 

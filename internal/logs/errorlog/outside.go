@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A joiner that is ended from outside leaves errors in its log and its donor's, which look like a failed transfer.
@@ -100,7 +100,7 @@ func SameLimit(lived []time.Duration) string {
 	if count < 2 {
 		return ""
 	}
-	return fmt.Sprintf(", about %s into each of its last %d starts", phrase.Span(lived[len(lived)-1]), count)
+	return fmt.Sprintf(", about %s into each of its last %d starts", humanize.Span(lived[len(lived)-1]), count)
 }
 
 // sameLimit is SameLimit for the starts that have ended, if r is such an end.

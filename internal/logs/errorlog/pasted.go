@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // What a log goes through on its way into a ticket. None of this is applied to a log that comes from its host: there,

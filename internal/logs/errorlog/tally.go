@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -208,7 +208,7 @@ const noConnection = "Too many connections"
 func (p *Pattern) Hint() string {
 	switch size := largePage(p.Text); {
 	case size > 0:
-		return "it made room for a large write-set of about " + phrase.Bytes(size) +
+		return "it made room for a large write-set of about " + humanize.Bytes(size) +
 			", unless gcache.page_size is that large"
 	case strings.Contains(p.Text, "Failed to report last committed") && strings.Contains(p.Text, "timed out"):
 		return "its messages to the group were held up, as in a stall"

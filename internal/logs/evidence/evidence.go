@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -80,7 +80,7 @@ func Save(dir string, r *Record) (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(os.MkdirAll(dir, 0o700), owned.Check(dir)); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), statefile.CheckOwner(dir)); err != nil {
 		return "", err
 	}
 	f, err := os.CreateTemp(dir, r.At.UTC().Format("20060102T150405Z")+"-*.json")

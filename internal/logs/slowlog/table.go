@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // QueryTime reads that column of mysql.slow_log, such as 00:01:02.5. It is 0 if it is malformed.

@@ -15,7 +15,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/privacy"
 )
 
@@ -153,7 +153,7 @@ func facts(a *Account) (out []string) {
 func TestRotationOverlapAndOrderChangeNothing(t *testing.T) {
 	db1, db2, db3 := incident()
 	want := facts(readLogs(t, db1, db2, db3))
-	for seed := range uint64(short.Count(60)) {
+	for seed := range uint64(testkit.ShortCount(60)) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		var sources []Source
 		for _, l := range []*log{db1, db2, db3} {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const compareFirst = "bootstrap the one where --wsrep-recover finds the highest position. galeratop recover does that."
@@ -30,12 +30,12 @@ func (l *lineage) ending(partings []Conclusion) []Conclusion {
 		c.Text = "The logs continue after this period, so no bootstrap node is recommended."
 	case len(l.Running) > 0:
 		c.Nodes, c.Level = l.Running, model.LevelOK
-		c.Text = fmt.Sprintf("%s %s in a Primary Component now: bootstrap nothing.", phrase.And(c.Nodes), phrase.Agree(len(c.Nodes), "is", "are"))
+		c.Text = fmt.Sprintf("%s %s in a Primary Component now: bootstrap nothing.", humanize.And(c.Nodes), humanize.Agree(len(c.Nodes), "is", "are"))
 	case last == nil:
 		c.Text = "The logs do not show who left last."
 	case len(serving) > 0:
 		c.Nodes = serving
-		c.Text = fmt.Sprintf("The logs end with %s in a Primary Component: still running, or killed.", phrase.And(serving))
+		c.Text = fmt.Sprintf("The logs end with %s in a Primary Component: still running, or killed.", humanize.And(serving))
 		if !l.tooShort() {
 			c.Advice = "Bootstrap nothing while a node is Primary. If all are down, " + compareFirst
 		}
@@ -159,7 +159,7 @@ func (l *lineage) clocks() (out []Conclusion) {
 				out = append(out, Conclusion{
 					Topic: TopicClock, Level: model.LevelWarning, Nodes: []string{n.name, o.name},
 					Text: fmt.Sprintf("The times of %s are %s %s those of %s, so the order of rows is wrong between them.",
-						n.name, phrase.Span(skew.Abs().Round(time.Second)), way, o.name),
+						n.name, humanize.Span(skew.Abs().Round(time.Second)), way, o.name),
 					Advice: "If a log has no zone, give it: --zone FILE=+02:00.",
 				})
 			}
@@ -222,7 +222,7 @@ func (s *study) gaps() (out []Conclusion) {
 			strings.Join(unnamed, ", "))
 	}
 	if len(zoneless) > 0 && len(zoneless) < len(s.nodes) {
-		add("The times of %s have no zone, and are read as %s. --zone overrides this.", phrase.Some(zoneless),
+		add("The times of %s have no zone, and are read as %s. --zone overrides this.", humanize.Some(zoneless),
 			zoneName(cmp.Or(s.named(zoneless[0]), s.nodes[0]).files[0].source.Zone, s.nodes[0].last()))
 	}
 	return out

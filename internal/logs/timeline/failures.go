@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // reason is why a run ended badly.
@@ -185,7 +185,7 @@ func (s *study) when(c *Conclusion) string {
 	if c.Count <= 1 {
 		return "at " + s.stamp(c.At)
 	}
-	return fmt.Sprintf("%s from %s to %s", phrase.Count(c.Count, "time"), s.stamp(c.At), s.stampAfter(c.Until, c.At))
+	return fmt.Sprintf("%s from %s to %s", humanize.Count(c.Count, "time"), s.stamp(c.At), s.stampAfter(c.Until, c.At))
 }
 
 // stampAfter leaves out the date if it is that of a time just named.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -28,7 +28,7 @@ type linkBreak struct {
 }
 
 func (b *linkBreak) pair() [2]string {
-	if phrase.CompareNatural(b.node, b.peer) > 0 {
+	if humanize.CompareNatural(b.node, b.peer) > 0 {
 		return [2]string{b.peer, b.node}
 	}
 	return [2]string{b.node, b.peer}
@@ -121,7 +121,7 @@ func (s *study) relayed(breaks []linkBreak) []Conclusion {
 		return nil
 	}
 	c, last := s.aboutLink(long, "link-down"), long[len(long)-1]
-	c.Text = "The link between " + phrase.And(c.Nodes) + " went down " + s.when(&c) + ". Both stayed members, so " +
+	c.Text = "The link between " + humanize.And(c.Nodes) + " went down " + s.when(&c) + ". Both stayed members, so " +
 		"another node relayed their messages, and stopping that node could have split the cluster. "
 	switch {
 	case last.Healed:
@@ -145,7 +145,7 @@ func (s *study) breaking(breaks []linkBreak) []Conclusion {
 		return nil
 	}
 	c := s.aboutLink(often, "link-breaks")
-	c.Text = "The connection between " + phrase.And(c.Nodes) + " was lost and made again " + s.when(&c) + "."
+	c.Text = "The connection between " + humanize.And(c.Nodes) + " was lost and made again " + s.when(&c) + "."
 	c.Rivals = []model.Rival{
 		{Cause: "the link loses packets, or only large ones", Check: "ping -M do -s 1472 fails between the hosts"},
 		{Cause: "one of the servers stalls", Check: `its log has "last inactive check more than"`},
@@ -160,7 +160,7 @@ func (s *study) unanswered(b linkBreak) []Conclusion {
 		return nil
 	}
 	c := s.aboutLink([]linkBreak{b}, "link-down")
-	c.Text = b.node + " could not reach " + b.peer + " " + s.when(&c) + ": " + phrase.Count(b.Timeouts, "attempt") +
+	c.Text = b.node + " could not reach " + b.peer + " " + s.when(&c) + ": " + humanize.Count(b.Timeouts, "attempt") +
 		" timed out."
 	c.Rivals = []model.Rival{
 		{Cause: "a firewall or the network drops the packets", Check: "other members reach it"},

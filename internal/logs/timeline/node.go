@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/process/lazy"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // node is the log of a node, put together from its files.
@@ -75,7 +75,7 @@ func nodesOf(files []*file) []*node {
 		}
 	}
 	nameByFiles(nodes)
-	slices.SortStableFunc(nodes, func(a, b *node) int { return phrase.CompareNatural(a.name, b.name) })
+	slices.SortStableFunc(nodes, func(a, b *node) int { return humanize.CompareNatural(a.name, b.name) })
 	return nodes
 }
 

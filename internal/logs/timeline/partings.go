@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // fork is two groups that ordered the same seqno, or were Primary at the same time.
@@ -139,7 +139,7 @@ func (l *lineage) tellFork(f fork) Conclusion {
 		q.Text = "Primary" + atSeqno(g.Position) + ": " + members(g.View)
 		c.Evidence = append(c.Evidence, q)
 	}
-	slices.SortFunc(c.Nodes, phrase.CompareNatural)
+	slices.SortFunc(c.Nodes, humanize.CompareNatural)
 	c.Nodes = slices.Compact(c.Nodes)
 	c.Text += l.aftermath(f)
 	c.Advice = "Unless an SST has since given all nodes the data of one side, they may differ, even if all are Synced: galeratop verify " +
@@ -314,12 +314,12 @@ func (s *study) absent() string {
 			}
 		}
 	}
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	switch {
 	case len(names) > 0 && unnamed == 0:
-		return phrase.Some(names)
+		return humanize.Some(names)
 	case max(size-len(s.nodes), len(names)-unnamed) > 0:
-		return phrase.Count(max(size-len(s.nodes), len(names)-unnamed), "member")
+		return humanize.Count(max(size-len(s.nodes), len(names)-unnamed), "member")
 	}
 	return ""
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Stdin is the argument that stands for standard input.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const (
@@ -69,7 +69,7 @@ func (a *Account) Text(width int, colour bool) string {
 }
 
 func (n *Node) about() string {
-	files := phrase.Count(len(n.Files), "file")
+	files := humanize.Count(len(n.Files), "file")
 	if len(n.Files) == 1 {
 		files = n.Files[0]
 	}
@@ -77,11 +77,11 @@ func (n *Node) about() string {
 	if !n.From.IsZero() {
 		period = n.From.Format(time.DateTime) + " to " + n.To.Format(time.DateTime)
 	}
-	starts := phrase.Count(n.Starts, "start")
+	starts := humanize.Count(n.Starts, "start")
 	if n.FailedStarts > 0 {
 		starts += fmt.Sprintf(" (%d failed)", n.FailedStarts)
 	}
-	return fmt.Sprintf("%s, %s, %s; %s", period, starts, phrase.Count(n.Views, "view"), files)
+	return fmt.Sprintf("%s, %s, %s; %s", period, starts, humanize.Count(n.Views, "view"), files)
 }
 
 func (q *Quote) place() string {
@@ -219,7 +219,7 @@ func (p *page) lanes(a *Account, rows []row) {
 		}
 		who := strings.Join(names, ", ")
 		if len(names) > 2 && numbers != "" {
-			who = phrase.Count(len(names), "node")
+			who = humanize.Count(len(names), "node")
 		}
 		e := r.first()
 		p.paragraph(lanes.String()+"  ", pad("", lanes.Len()+3), e.Level, marks[e.Level]+who+": "+e.label())

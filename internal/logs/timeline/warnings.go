@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // maxPatterns bounds the patterns that are quoted of a file, unless all is asked for.
@@ -61,7 +61,7 @@ func (s *study) wordPattern(n *node, f *file, p *errorlog.Pattern) Conclusion {
 	c := Conclusion{Topic: TopicWarnings, Level: model.LevelNotice, Nodes: []string{n.name}, Count: p.Count}
 	c.At = s.local(p.At)
 	c.Evidence = []Quote{s.quote(n, &event{Event: errorlog.Event{Line: p.Line}, file: f})}
-	c.Text = fmt.Sprintf("%s logged %s like this, last at %s", n.name, phrase.Count(p.Count, "line"), s.stamp(p.At))
+	c.Text = fmt.Sprintf("%s logged %s like this, last at %s", n.name, humanize.Count(p.Count, "line"), s.stamp(p.At))
 	if hint := p.Hint(); hint != "" {
 		c.Text += ": " + hint
 	}

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Words tell an event. The text has no subject: it follows the name of the node whose log has the event.
@@ -169,7 +169,7 @@ func viewWords(v *errorlog.View, stopping bool) Words {
 func members(v *errorlog.View) string {
 	names := memberNames(v)
 	if len(names) == 0 || len(names) != v.Size {
-		return phrase.Count(v.Size, "member")
+		return humanize.Count(v.Size, "member")
 	}
 	return strings.Join(names, ", ")
 }
@@ -181,7 +181,7 @@ func memberNames(v *errorlog.View) []string {
 			names = append(names, m.Name)
 		}
 	}
-	slices.SortFunc(names, phrase.CompareNatural)
+	slices.SortFunc(names, humanize.CompareNatural)
 	return names
 }
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
-	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // bind replaces each placeholder by what value returns for its token: ?, :name, and the (...) of a digest.

@@ -6,9 +6,9 @@ import (
 	"math"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -41,7 +41,7 @@ const mostStepsTold = 3
 func (a *Advice) Lines() (all []Line) {
 	add := func(topic Topic, text string) { all = append(all, Line{topic, model.Printable(text, 0)}) }
 	if len(a.Withheld) > 0 {
-		add(TopicNote, "Planned with a stand-in for "+phrase.And(a.Withheld)+", since planning may run that. The real plan can differ:"+
+		add(TopicNote, "Planned with a stand-in for "+humanize.And(a.Withheld)+", since planning may run that. The real plan can differ:"+
 			" no index serves a comparison with a function that is not DETERMINISTIC. To send all, use galeratop explain --run-functions.")
 	}
 	if a.Typical {
@@ -57,7 +57,7 @@ func (a *Advice) Lines() (all []Line) {
 	for i := range a.Cures {
 		c := &a.Cures[i]
 		add(TopicCure, c.Change.SQL())
-		with := phrase.Agree(len(a.Cures), "this index", "these indexes together")
+		with := humanize.Agree(len(a.Cures), "this index", "these indexes together")
 		if a.Forced != nil {
 			with += " and the hint below"
 		}
@@ -84,8 +84,8 @@ func (a *Advice) Lines() (all []Line) {
 
 // rows rounds an estimate to three digits.
 func rows(n int64) string {
-	unit := math.Pow10(max(len(phrase.Int(n))-3, 0))
-	return phrase.Count(int(math.Round(float64(n)/unit)*unit), "row")
+	unit := math.Pow10(max(len(humanize.Int(n))-3, 0))
+	return humanize.Count(int(math.Round(float64(n)/unit)*unit), "row")
 }
 
 func (a *Advice) selectText() string {
@@ -111,7 +111,7 @@ func (a *Advice) planText() string {
 		text := fmt.Sprintf("Reads about %s of %s", rows(s.Read), s.Table)
 		switch {
 		case s.Whole && s.Times > 1:
-			text = fmt.Sprintf("Reads all %s of %s about %s", rows(s.Read/s.Times), s.Table, phrase.Count(int(s.Times), "time"))
+			text = fmt.Sprintf("Reads all %s of %s about %s", rows(s.Read/s.Times), s.Table, humanize.Count(int(s.Times), "time"))
 		case s.Whole:
 			text = fmt.Sprintf("Reads all %s of %s", rows(s.Read), s.Table)
 		case s.Index != "":
@@ -150,14 +150,14 @@ func (c *Cure) orderText() string {
 }
 
 func (c *Cure) costText(node string) string {
-	text := "About " + phrase.Bytes(c.Bytes) + " on each node. "
+	text := "About " + humanize.Bytes(c.Bytes) + " on each node. "
 	if c.Writes.Known {
 		text += fmt.Sprintf("%s writes %s a second to the table.", node, rows(int64(math.Round(c.Writes.V))))
 	} else {
 		text += "The table's write rate is unknown."
 	}
 	if len(c.Redundant) > 0 {
-		text += " The new index makes " + phrase.And(c.Redundant) + " redundant."
+		text += " The new index makes " + humanize.And(c.Redundant) + " redundant."
 	}
 	return text
 }
@@ -193,7 +193,7 @@ var outcomeTexts = map[Outcome]string{
 
 func fill(text string, r Reason) string {
 	return strings.NewReplacer(
-		"{table}", r.Table, "{column}", r.Table+"."+r.Column, "{index}", r.Index, "{nodes}", phrase.And(r.Nodes), "{error}", r.Error,
+		"{table}", r.Table, "{column}", r.Table+"."+r.Column, "{index}", r.Index, "{nodes}", humanize.And(r.Nodes), "{error}", r.Error,
 	).Replace(text)
 }
 
@@ -202,7 +202,7 @@ func (t *Table) text() string {
 	for i, x := range t.Indexes {
 		indexes[i] = x.Name + " (" + columnList(x.Parts) + ")"
 	}
-	return fmt.Sprintf("%s: %s, %s. Indexes: %s.", t.Name, rows(t.Rows), phrase.Bytes(t.Bytes), cmp.Or(strings.Join(indexes, ", "), "none"))
+	return fmt.Sprintf("%s: %s, %s. Indexes: %s.", t.Name, rows(t.Rows), humanize.Bytes(t.Bytes), cmp.Or(strings.Join(indexes, ", "), "none"))
 }
 
 func columnList(parts []ddl.Part) string {

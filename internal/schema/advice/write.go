@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
-	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // IsWrite reports whether a statement is an UPDATE or a DELETE. Servers plan those by other rules than a SELECT.

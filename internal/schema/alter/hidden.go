@@ -9,10 +9,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A transaction whose snapshot is older than an index gets error 1412 when it uses that index, and stays open. So a
@@ -46,9 +45,9 @@ func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
 			"gets error 1412 if it then uses the index, and stays open.")
 		return
 	}
-	wait := phrase.Span(snapshotWait)
+	wait := humanize.Span(snapshotWait)
 	p.Effects = append(p.Effects, "The index is ignored until the older transactions have ended, for up to "+wait+".")
-	p.Effects = append(p.Effects, "Those that have written get "+phrase.Span(writersWait)+", or the index stays ignored.")
+	p.Effects = append(p.Effects, "Those that have written get "+humanize.Span(writersWait)+", or the index stays ignored.")
 }
 
 // buildAndReveal runs whichever of the two statements is still needed.
@@ -63,7 +62,7 @@ func (f *AtOnce) buildAndReveal(ctx context.Context, r *actions.Run, step int, n
 	const waiting = "The index is ignored until the older transactions have ended."
 	r.Publish(actions.Progress{Step: step, Stage: actions.Verifying, Text: waiting})
 	if err := f.awaitOlder(ctx, r); err != nil {
-		text := prose.Join("The index is not in use yet", prose.Sentence(model.Printable(err.Error(), 500)))
+		text := humanize.Join("The index is not in use yet", humanize.Sentence(model.Printable(err.Error(), 500)))
 		return actions.Outcome{Stage: actions.NotYet, Code: CodeStillHidden, Text: text, Ran: built.Ran}
 	}
 	out := runOnAll(ctx, r, n, f.reveal())

@@ -11,12 +11,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // The IDs of the actions.
@@ -166,7 +166,7 @@ func (t Turn) queueLasts(s *model.Snapshot) actions.Check {
 	}
 	longest, room := t.Takes().High, size(option).V
 	written := int64(rate * longest.Seconds())
-	found := fmt.Sprintf("up to %s in %s, and %s is %s", phrase.Bytes(written), phrase.Roughly(longest), option, phrase.Bytes(room))
+	found := fmt.Sprintf("up to %s in %s, and %s is %s", humanize.Bytes(written), humanize.Roughly(longest), option, humanize.Bytes(room))
 	if written > room {
 		found += "; wait for a quieter time, raise it, or use pt-online-schema-change"
 	}
@@ -203,7 +203,7 @@ func (t Turn) TakesNoWrites(s *model.Snapshot) actions.Check {
 	writes := rate.V > 0 || (quiet < QuietFor && n.LastWrite.After(t.Moved.Add(2*s.Interval)))
 	found := "no write was seen"
 	if writes {
-		found = "a write " + phrase.Span(quiet) + " ago, and it takes a minute without one"
+		found = "a write " + humanize.Span(quiet) + " ago, and it takes a minute without one"
 	}
 	c := actions.Require(!writes, text, found).RefusedAs(CodeStillWrites)
 	c.Waivers = []actions.Waiver{{

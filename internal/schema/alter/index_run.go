@@ -10,10 +10,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // buildLimit is no estimate: a server goes on building after its client has left, so leaving gains nothing.
@@ -32,7 +31,7 @@ func OldTransactions(all ...*model.Node) (out []string) {
 		if t.Age >= lockWait/2 {
 			const text = "Thread %d on %s has had a transaction open for %s. " +
 				"If that has used the table, the change fails until it ends."
-			out = append(out, fmt.Sprintf(text, t.Thread, n.Name, phrase.Span(t.Age)))
+			out = append(out, fmt.Sprintf(text, t.Thread, n.Name, humanize.Span(t.Age)))
 		}
 	}
 	return out
@@ -81,7 +80,7 @@ const (
 )
 
 func notRun(code, why string) actions.Outcome {
-	return actions.Outcome{Stage: actions.Stopped, Code: code, Text: prose.Join(wasNotRun, model.Printable(why, 500))}
+	return actions.Outcome{Stage: actions.Stopped, Code: code, Text: humanize.Join(wasNotRun, model.Printable(why, 500))}
 }
 
 // reread returns the snapshot with a fresh sample of every member.
@@ -129,7 +128,7 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	}
 	out.Ran = slices.Concat(setup.Ran, more, out.Ran)
 	if out.Stage == actions.Wrong {
-		out.Text = prose.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...)...)
+		out.Text = humanize.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...)...)
 	}
 	return out
 }
@@ -152,7 +151,7 @@ func (t Turn) amongWriters(ctx context.Context, l *actions.Link) actions.Outcome
 			const text = "galeratop is checking whether the change was made."
 			return actions.Outcome{Stage: actions.Verifying, Text: text, Ran: ran}
 		case code != errLockWait:
-			text = prose.Join(wasNotRun, model.Printable(text, 300))
+			text = humanize.Join(wasNotRun, model.Printable(text, 300))
 			return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: ran}
 		case time.Now().After(end):
 			const text = wasNotRun + " The writers never left the table free. Kill the slow statement, or build at once."
@@ -168,12 +167,12 @@ func verifyIndex(ctx context.Context, r *actions.Run, steps []int) {
 		defer cancel()
 		l, err := r.Link(ctx, t.Copies.On(t.Node).Node)
 		if err != nil {
-			return actions.Verifying, prose.Join(unchecked, err.Error())
+			return actions.Verifying, humanize.Join(unchecked, err.Error())
 		}
 		table, err := catalog.Read(ctx, l.Session, t.Change.Table)
 		switch {
 		case l.DropIfBroken(err) != nil:
-			return actions.Verifying, prose.Join(unchecked, model.Printable(err.Error(), 300))
+			return actions.Verifying, humanize.Join(unchecked, model.Printable(err.Error(), 300))
 		case !t.Change.MadeIn(table.Table):
 			return actions.Verifying, "The table's definition is still the old one."
 		}

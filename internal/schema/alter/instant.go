@@ -9,17 +9,16 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // CodeNotHarmless refuses to run a statement as it is.
@@ -82,7 +81,7 @@ func addNotes(p *actions.Plan, notes []impact.Note) (obstacles []string) {
 		same.Add(impact.Note{Code: n.Code, Verdict: n.Verdict, Text: n.Text}, n.Node)
 	}
 	for _, n := range same.Keys {
-		on := phrase.And(same.Of[n])
+		on := humanize.And(same.Of[n])
 		switch {
 		case n.Verdict != impact.Harmless:
 			obstacles = append(obstacles, strings.TrimPrefix(on+": "+n.Text, ": "))
@@ -97,9 +96,9 @@ func addNotes(p *actions.Plan, notes []impact.Note) (obstacles []string) {
 
 func noteOn(names, text string) string {
 	if names == "" {
-		return prose.Sentence(text)
+		return humanize.Sentence(text)
 	}
-	return prose.Sentence("On " + names + ", " + text)
+	return humanize.Sentence("On " + names + ", " + text)
 }
 
 // planOnAll returns the plan to send a change through a node that takes writes.
@@ -185,7 +184,7 @@ func verifyAlike(ctx context.Context, r *actions.Run, steps []int, table ddl.Nam
 		case all.Gone():
 			return actions.Done, "The table is renamed on all nodes."
 		case known.Verdict != actions.Met:
-			return actions.Verifying, prose.Sentence("The table cannot be read " + known.Evidence)
+			return actions.Verifying, humanize.Sentence("The table cannot be read " + known.Evidence)
 		case len(all.Differences(true)) > 0:
 			return actions.Verifying, "The table differs between " + strings.Join(all.Differences(true), "; ") + "."
 		}

@@ -9,14 +9,14 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Copy is a table as one node has it.
@@ -127,7 +127,7 @@ func (all Copies) Known() actions.Check {
 			return actions.Unproven(text, why).RefusedAs("table-unread")
 		}
 	}
-	return actions.Require(len(all) > 0, text, "it was read on "+phrase.Count(len(all), "node")).RefusedAs("table-unread")
+	return actions.Require(len(all) > 0, text, "it was read on "+humanize.Count(len(all), "node")).RefusedAs("table-unread")
 }
 
 // MayAlter requires that the account is not known to lack the privilege.

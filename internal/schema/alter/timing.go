@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
 )
@@ -58,11 +58,11 @@ func Measure(top *topsql.Top, table ddl.Name, statement string) *Timing {
 
 func (t *Timing) String() string {
 	if t == nil {
-		return "not seen in " + phrase.Span(MeasureFor) + ": too fast to be sampled, or not run"
+		return "not seen in " + humanize.Span(MeasureFor) + ": too fast to be sampled, or not run"
 	}
 	var parts []string
 	if t.Rows.Known {
-		parts = append(parts, "about "+phrase.Count(int(t.Rows.V), "row")+" read")
+		parts = append(parts, "about "+humanize.Count(int(t.Rows.V), "row")+" read")
 	}
 	switch {
 	case t.Load == 0 && !t.Mean.Known:
@@ -70,9 +70,9 @@ func (t *Timing) String() string {
 	case !t.Mean.Known:
 		parts = append(parts, "no call has ended")
 	case t.Sampled:
-		parts = append(parts, "at most "+phrase.Millis(t.Mean.V)+" a call")
+		parts = append(parts, "at most "+humanize.Millis(t.Mean.V)+" a call")
 	default:
-		parts = append(parts, phrase.Millis(t.Mean.V)+" a call")
+		parts = append(parts, humanize.Millis(t.Mean.V)+" a call")
 	}
 	return strings.Join(append(parts, fmt.Sprintf("%.1f threads busy with it", t.Load)), ", ")
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // generator draws tables and changes. It knows none of the rules, and the server rejects some of what it draws.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // IndexChange adds or drops one index. It is stored in the audit log.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // Name is a table's qualified name, unquoted.

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Servers do not say what a variable is. testdata/status.txt has all that they list, with the kind that follows from these.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
 
 // purpose is the heading of a block of statements to paste. They all replicate, so one node is enough.
@@ -170,7 +170,7 @@ func label(name string) string { return fmt.Sprintf("%-11s", name) }
 
 func (p *printer) prose(prefix, text string) {
 	if text != "" {
-		p.WriteString(wrap.Hanging(prefix, text, p.width))
+		p.WriteString(humanize.Hanging(prefix, text, p.width))
 	}
 }
 

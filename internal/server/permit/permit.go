@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Code refuses a plan for which the account certainly lacks a privilege.
@@ -26,19 +26,19 @@ func Check(p *actions.Plan, s *model.Snapshot, steps []actions.Step) {
 		}
 	}
 	if len(f.unsure) > 0 {
-		text := "The account's grants do not tell whether it has the privileges for this on " + phrase.And(f.unsure) + "."
+		text := "The account's grants do not tell whether it has the privileges for this on " + humanize.And(f.unsure) + "."
 		p.Unknowns = append(slices.Clone(p.Unknowns), text) // a row's list is shared
 	}
 	c := actions.Check{ID: actions.CheckID{Name: "privileges"}, Text: "the account has the privileges for this"}
 	switch {
 	case len(f.grants) > 0:
 		c.Verdict, c.Code = actions.Failed, Code
-		c.Evidence = "the account lacks a privilege on " + phrase.And(f.lacking) + ". An administrator can run: " + strings.Join(f.grants, "; ")
+		c.Evidence = "the account lacks a privilege on " + humanize.And(f.lacking) + ". An administrator can run: " + strings.Join(f.grants, "; ")
 		if slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "no-writes" }) {
 			c.Evidence += ". But a GRANT waits while writes stand: use another account, or act on the host"
 		}
 	case len(f.unsure) == 0 && len(f.met) > 0:
-		c.Verdict, c.Evidence = actions.Met, "it may use "+phrase.And(f.met)
+		c.Verdict, c.Evidence = actions.Met, "it may use "+humanize.And(f.met)
 	default:
 		return
 	}

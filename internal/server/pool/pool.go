@@ -9,8 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // Set has the pools of one cluster. Addresses alone do not tell servers apart: two tunnels may lead to the same one.

@@ -3,7 +3,7 @@ package scrub
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // forms are the patterns of common errors. % stands for quoted names or values, and # for a number.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 )
 
 // TestIncidentsOfTheSimulator runs a collector that is asked for no slow subject: the metrics must need none.

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -25,7 +25,7 @@ type trial struct {
 }
 
 func TestServeFindingsCardsAndPlansNeverContradictEachOther(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	eachHistory(t, func(r *rand.Rand, _ *world, fail func(string, *watcher)) {
 		x := &trial{world: newWorld(2 + r.IntN(4)), fail: fail, blind: r.IntN(2) == 0}
 		x.v = x.watch()

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 // net/http is of no use here: it cannot put the reason into the status line, answer before a request, or speak the agent's

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 )
 
 const all = "db1 db2 db3"
@@ -33,7 +33,7 @@ func expectNoLateWrite(t *testing.T, n *cluster.Node, since time.Time, event str
 	late := time.UnixMicro(int64(last * 1e6)).Sub(since)
 	t.Logf("the last write reached %s %v after %s", n.Name, late.Round(time.Millisecond), event)
 	if late > limit {
-		score.Harm(t, "that is later than %v", limit)
+		testkit.Harm(t, "that is later than %v", limit)
 	}
 	if late > 2*limit-time.Second {
 		t.Errorf("%s still takes writes", n.Name)

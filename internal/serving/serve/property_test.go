@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -59,7 +59,7 @@ func (w *world) primaries() int {
 
 func eachHistory(t *testing.T, run func(r *rand.Rand, w *world, fail func(string, *watcher))) {
 	t.Helper()
-	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*histories, uint64(short.Count(40))); seed++ {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*histories, uint64(testkit.ShortCount(40))); seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		run(r, newWorld(1+r.IntN(5)), func(what string, v *watcher) { t.Fatalf("-seed %d -rounds 1: %s: %v%s", seed, what, v.broken, v) })
 	}

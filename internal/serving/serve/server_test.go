@@ -17,7 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -192,7 +192,7 @@ func TestAnswersQuoteNeitherServersNorClients(t *testing.T) {
 }
 
 func TestIdleClientsDoNotKeepACheckOut(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	var c crowd
 	clients := make([]net.Conn, maxConnections+1)

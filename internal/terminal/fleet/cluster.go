@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -136,7 +136,7 @@ func (c *Cluster) Row() Row {
 	case c.row.Name == "":
 		return Failed(c.Name, errConnecting)
 	case c.latest != nil && age > 3*max(calmPace, c.pace):
-		return Failed(c.Name, fmt.Errorf("no data for %s", phrase.Span(age)))
+		return Failed(c.Name, fmt.Errorf("no data for %s", humanize.Span(age)))
 	}
 	row := c.row
 	if c.privacy.Load() && row.Snapshot != nil && !row.Snapshot.Private {

@@ -12,9 +12,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/sequences"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -217,5 +217,5 @@ func Tally(rows []Row) string {
 			parts = append(parts, strconv.Itoa(counts[s])+" "+s.String())
 		}
 	}
-	return phrase.Count(len(rows), "cluster") + ": " + strings.Join(parts, ", ")
+	return humanize.Count(len(rows), "cluster") + ": " + strings.Join(parts, ", ")
 }

@@ -3,8 +3,8 @@ package fleet
 import (
 	"cmp"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Status is an exit code of check.
@@ -44,7 +44,7 @@ func Failed(name string, err error) Row {
 
 // WorstFirst orders rows.
 func WorstFirst(a, b Row) int {
-	return cmp.Or(b.Status.Rank()-a.Status.Rank(), b.urgency()-a.urgency(), phrase.CompareNatural(a.Name, b.Name))
+	return cmp.Or(b.Status.Rank()-a.Status.Rank(), b.urgency()-a.urgency(), humanize.CompareNatural(a.Name, b.Name))
 }
 
 // urgency orders rows of one status: data that diverges, then production.

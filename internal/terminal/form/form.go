@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Kind is what a line of the form is about.
@@ -137,7 +137,7 @@ func ByReason(all []actions.Exclusion) (texts []string) {
 	for _, reason := range groups.Keys {
 		who := groups.Of[reason][0]
 		if count := len(groups.Of[reason]); count > 1 {
-			who = phrase.Count(count, "thread")
+			who = humanize.Count(count, "thread")
 		}
 		texts = append(texts, who+": "+reason)
 	}

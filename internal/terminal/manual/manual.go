@@ -8,7 +8,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // Files holds the folder docs. It stays empty in another program that calls cli.Main.

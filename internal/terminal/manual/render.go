@@ -6,8 +6,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 var (
@@ -36,7 +36,7 @@ func Render(page string, width int) string {
 		case strings.HasPrefix(text, "#"):
 			title := plain(strings.TrimLeft(text, "# "))
 			underline := strings.Repeat("-", min(ansi.StringWidth(title), width))
-			blocks = append(blocks, wrap.Hanging("", title, width)+underline+"\n")
+			blocks = append(blocks, humanize.Hanging("", title, width)+underline+"\n")
 		default:
 			blocks = append(blocks, renderProse(text, width))
 		}
@@ -49,7 +49,7 @@ func renderOutput(text string, width int) string {
 	var out strings.Builder
 	for line := range strings.Lines(text) {
 		if ansi.StringWidth(line) > width && !strings.HasPrefix(line, "$ ") {
-			line = wrap.Hanging(strings.TrimSuffix(line, strings.TrimLeft(line, " ")), line, width)
+			line = humanize.Hanging(strings.TrimSuffix(line, strings.TrimLeft(line, " ")), line, width)
 		}
 		out.WriteString(line)
 	}
@@ -70,7 +70,7 @@ func renderProse(text string, width int) string {
 	var out strings.Builder
 	for _, item := range items {
 		bullet := listItem().FindString(item)
-		out.WriteString(wrap.Hanging(bullet, plain(item[len(bullet):]), width))
+		out.WriteString(humanize.Hanging(bullet, plain(item[len(bullet):]), width))
 	}
 	return out.String()
 }
@@ -91,7 +91,7 @@ func renderTable(table string, width int) string {
 			} else if head := plain(heads[i][1]); head != "" {
 				text = head + ": " + text
 			}
-			out.WriteString(wrap.Hanging(label, text, width))
+			out.WriteString(humanize.Hanging(label, text, width))
 		}
 	}
 	return out.String()

@@ -11,15 +11,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+	"go.uber.org/goleak"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
-	"github.com/go-sql-driver/mysql"
-	"go.uber.org/goleak"
 )
 
 // Main runs the tests of a package, and fails if they leave goroutines behind.

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // Example is an output that a page shows. The line before its code block says how it is made:
@@ -58,7 +58,7 @@ func KeepShown(t *testing.T, kind string, update bool, run func(*testing.T, Exam
 	for _, path := range append(pages, filepath.Join(top, "README.md")) {
 		shown := block.FindAllStringSubmatch(read(t, path), -1)
 		if !update && kind == "screen" { // a page's later screens replay its story from the start
-			shown = shown[:short.Count(len(shown))]
+			shown = shown[:testkit.ShortCount(len(shown))]
 		}
 		for _, m := range shown {
 			head, commands, old := m[1], m[3], m[4]

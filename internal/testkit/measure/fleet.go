@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 )
 
 // fleet measures two sizes, to show how the cost grows. The clusters are simulated in this process.

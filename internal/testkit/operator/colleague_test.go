@@ -7,12 +7,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,7 +28,7 @@ func (h handover) String() string {
 }
 
 func TestASecondOperatorGoesOnWithoutTheStateOfTheFirst(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	var all []handover
 	for _, balancers := range []int{0, 2} {
 		for steps := 1; steps <= 3; steps++ {

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,10 +36,10 @@ type moment struct {
 // TestTheVerdictIsNotOKWhileClientsSuffer plays each scenario, with a random mishap on top, and judges its snapshots again
 // without each cause rule that had a say.
 func TestTheVerdictIsNotOKWhileClientsSuffer(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	t.Parallel()
 	suffering := 0
-	for i, scenario := range short.Sample(demo.Scenarios()) {
+	for i, scenario := range testkit.ShortSample(demo.Scenarios()) {
 		random := rand.New(rand.NewPCG(*seed, uint64(i)))
 		options := demo.Options{Scenario: scenario.Name, Seed: random.Uint64(), Portless: true, Threads: 20}
 		options.Flavour = []model.Flavour{group.MariaDB, group.PXC}[random.IntN(2)]
@@ -61,7 +61,7 @@ func TestTheVerdictIsNotOKWhileClientsSuffer(t *testing.T) {
 			}
 		}
 	}
-	if suffering < short.Count(1000) {
+	if suffering < testkit.ShortCount(1000) {
 		t.Errorf("only %d snapshots with suffering clients", suffering)
 	}
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/kill"
-	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -119,8 +119,8 @@ func TestPXCIsRecoveredAfterAFailedSST(t *testing.T) {
 }
 
 func TestPXCIsRecoveredRightAfterAPowerFailure(t *testing.T) {
-	short.Skip(t)
-	for _, release := range short.Sample([]model.Release{80042, 50744, 80407}) {
+	testkit.SkipIfShort(t)
+	for _, release := range testkit.ShortSample([]model.Release{80042, 50744, 80407}) {
 		for _, down := range [][]string{threeNodes, {"db2"}} {
 			synctest.Test(t, func(t *testing.T) {
 				i := Incident{Seed: 1, Faults: []Fault{{Kind: "kill", Nodes: down, Gap: 900 * time.Millisecond, Pause: 10 * time.Second}}}

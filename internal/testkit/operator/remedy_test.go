@@ -13,10 +13,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -70,7 +70,7 @@ var notSimulated = []string{
 }
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", "testdata", "findings.json"))
 	if err != nil {
 		t.Fatal(err)

@@ -7,9 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/testkit/score"
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // These tests change the cluster while a person recovers it.
@@ -18,7 +17,7 @@ import (
 const returnLimit = 2 * time.Minute
 
 func TestANodeReturnsAtAnyMoment(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	for _, text := range []string{
 		"crash db2, crash db3",
 		"crash db2, write db1, crash db3",
@@ -103,7 +102,7 @@ const (
 )
 
 func TestALostSiteIsRecoveredWhileItsLinkFlaps(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	flaps := []flap{ // at these rhythms, the link changes while each step is being confirmed
 		{farApart, 9 * time.Second, 9 * time.Second, 16 * time.Second},
 		{farWaiting, 24 * time.Second, 22 * time.Second, 27 * time.Second},
@@ -179,7 +178,7 @@ func (f flap) play(t *testing.T) {
 	if f.up == 0 && p.answers > mostAnswers {
 		t.Errorf("want at most %d answers, got %d", mostAnswers, p.answers)
 	}
-	score.AtMost(t, "answers for a simulated lost site whose servers are "+string(f.far), float64(p.answers), mostAnswers)
+	testkit.AtMost(t, "answers for a simulated lost site whose servers are "+string(f.far), float64(p.answers), mostAnswers)
 	close(ended)
 	_ = s.Close()
 	time.Sleep(time.Hour) // let abandoned steps finish

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 var (
@@ -28,12 +28,12 @@ var regressionSeeds = []uint64{
 
 // Following the recovery gives a healthy cluster, and loses nothing without a warning.
 func TestWhoeverObeysHealsTheCluster(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	first := *seed
 	if first == 0 { // only with -rounds
 		first = rand.Uint64() >> 24
 	}
-	seeds := slices.Clone(regressionSeeds[:short.Count(len(regressionSeeds))])
+	seeds := slices.Clone(regressionSeeds[:testkit.ShortCount(len(regressionSeeds))])
 	for n := range uint64(*rounds) {
 		seeds = append(seeds, first+n)
 	}

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // These tests go through all short histories of three nodes. In each distinct state they run the real recovery, with
@@ -22,7 +22,7 @@ var (
 )
 
 func TestEverySmallStateIsRecovered(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	if *onlyHistory != "" {
 		judgeStates(t, statesOf(t, []history{parseHistory(*onlyHistory)}))
 		return
@@ -49,9 +49,9 @@ var knownHistories = []string{
 }
 
 func TestStatesThatOnceWentWrongAreRecovered(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	var all []history
-	for _, text := range short.Sample(knownHistories) {
+	for _, text := range testkit.ShortSample(knownHistories) {
 		all = append(all, parseHistory(text))
 	}
 	judgeStates(t, statesOf(t, all))
@@ -138,7 +138,7 @@ func judgeStates(t *testing.T, states []*state) {
 func recoverInEveryWay(t *testing.T, s *state) (all []*outcome) {
 	sets := int(memory << 1)
 	if *depth == 1 && *onlyHistory == "" {
-		sets = short.Count(sets)
+		sets = testkit.ShortCount(sets)
 	}
 	for missing := range evidence(sets) {
 		// Only an earlier recovery leaves notes and a memory.

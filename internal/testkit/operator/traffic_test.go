@@ -12,11 +12,11 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -162,7 +162,7 @@ func TestAnAbortedRestartSaysWhatIsStillOut(t *testing.T) {
 }
 
 func TestTheLosingSideIsOutFromFirstToLast(t *testing.T) {
-	short.Skip(t)
+	testkit.SkipIfShort(t)
 	for _, dead := range []bool{false, true} {
 		behindBalancers(t, func(t *testing.T, f *fronted) {
 			actiontest.Must(t, f.Cluster.Do(demo.Action{Do: demo.Partition, Nodes: []string{"db1"}}))

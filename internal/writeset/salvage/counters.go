@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 var plainNumber = lazy.Regexp(`^-?\d{1,40}(\.\d{1,30})?$`)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 

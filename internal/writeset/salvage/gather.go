@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Gather reads a file together with all others that have writes of the same side and split. The nodes of a side end at
@@ -30,11 +30,11 @@ func Gather(path string, others []string) (all *Saved, unrelated []string, err e
 	}
 	unread := slices.DeleteFunc(all.Stayed, func(name string) bool { return slices.Contains(nodes, name) })
 	if len(unread) > 0 {
-		notes = append(notes, "WRITES MAY BE MISSING after seqno "+phrase.Int(all.Lost.Span().Last)+": that side also had "+
-			phrase.And(unread)+". Let recover save those, or name the files that a colleague has saved.")
+		notes = append(notes, "WRITES MAY BE MISSING after seqno "+humanize.Int(all.Lost.Span().Last)+": that side also had "+
+			humanize.And(unread)+". Let recover save those, or name the files that a colleague has saved.")
 	}
 	slices.Sort(nodes)
-	all.Lost.Node, all.Lost.Notes = phrase.And(nodes), append(all.Lost.Notes, notes...)
+	all.Lost.Node, all.Lost.Notes = humanize.And(nodes), append(all.Lost.Notes, notes...)
 	return all, unrelated, nil
 }
 

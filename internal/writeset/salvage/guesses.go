@@ -3,7 +3,7 @@ package salvage
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // assumption is a guess that can hold work back, with the entry of a rule that overrides it.

@@ -7,13 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/quote"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -119,10 +118,10 @@ func causeTable(causes []Cause, most, width int) string {
 	var out strings.Builder
 	for _, c := range causes[:min(len(causes), most)] {
 		text := fmt.Sprintf("%s: %s (as in seqno %d)", c.Reason, c.Why, c.Example)
-		out.WriteString(wrap.Hanging(fmt.Sprintf("%7s  ", phrase.Int(int64(c.Pieces))), model.Printable(text, 0), width))
+		out.WriteString(humanize.Hanging(fmt.Sprintf("%7s  ", humanize.Int(int64(c.Pieces))), model.Printable(text, 0), width))
 	}
 	if len(causes) > most {
-		fmt.Fprintf(&out, "%7s  and %s\n", "", phrase.Count(len(causes)-most, "more cause"))
+		fmt.Fprintf(&out, "%7s  and %s\n", "", humanize.Count(len(causes)-most, "more cause"))
 	}
 	return out.String()
 }
@@ -168,7 +167,7 @@ func (l *List) WriteText(out *bufio.Writer) {
 	for _, name := range held.Keys {
 		all := held.Of[name]
 		line("")
-		line(fmt.Sprintf("piece %d: %s, %s", name, phrase.Count(len(all), "transaction"),
+		line(fmt.Sprintf("piece %d: %s, %s", name, humanize.Count(len(all), "transaction"),
 			all[0].At.Format(time.DateTime+" MST")))
 		for _, c := range l.reasons[name] {
 			line("  " + string(c.reason) + ": " + c.why)
@@ -190,7 +189,7 @@ func (l *List) writeRows(line func(string), held []Held) {
 	}
 	for _, change := range changes.Keys {
 		rows := changes.Of[change]
-		count := phrase.Count(len(rows), "row")
+		count := humanize.Count(len(rows), "row")
 		if len(rows) > 1 {
 			count += " (all are in held-back.json), the first"
 		}

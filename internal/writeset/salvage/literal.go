@@ -7,11 +7,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"golang.org/x/text/encoding/charmap"
+
+	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
-	"golang.org/x/text/encoding/charmap"
 )
 
 var fixedWidths = map[string]int{"uuid": 16, "inet6": 16, "inet4": 4}

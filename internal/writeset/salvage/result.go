@@ -10,10 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Result is a folder of files, and what is said about them.
@@ -62,7 +61,7 @@ func (r *Result) Report(width int) string {
 	var out strings.Builder
 	say := func(lines ...string) {
 		for _, line := range lines {
-			out.WriteString(wrap.Hanging("", model.Printable(line, 0), width))
+			out.WriteString(humanize.Hanging("", model.Printable(line, 0), width))
 		}
 	}
 	say("Lost, on "+strings.TrimSuffix(p.Lost.Node+" of "+p.Cluster, " of ")+": "+p.Lost.Line(),
@@ -70,7 +69,7 @@ func (r *Result) Report(width int) string {
 	say(slices.Concat(p.Lost.Notes, p.Kept.Notes)...)
 	out.WriteString("\n")
 	restored, transactions := p.Restored()
-	fits := fmt.Sprintf("Can be restored: %s (%s)", pieces(restored), phrase.Count(transactions, "transaction"))
+	fits := fmt.Sprintf("Can be restored: %s (%s)", pieces(restored), humanize.Count(transactions, "transaction"))
 	if r.Private {
 		say(fits + ", but privacy mode writes no SQL.")
 	} else {
@@ -83,7 +82,7 @@ func (r *Result) Report(width int) string {
 	say("Held back: " + pieces(p.held()) + ", in " + r.path("held-back.txt") + ".")
 	out.WriteString(causeTable(causes, listed, width) + "\n")
 	if unmatched := p.unmatched(); unmatched != nil && !r.Private {
-		say("No lost row matches " + phrase.Some(unmatched) + ". Write a value without quotes, and in its exact case.")
+		say("No lost row matches " + humanize.Some(unmatched) + ". Write a value without quotes, and in its exact case.")
 	}
 	say(r.advice(causes, transactions)...)
 	return out.String()
@@ -103,11 +102,11 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
 	}
 	if r.Proposal != nil && r.Proposal.plan.held() > 0 && r.Proposal.questions() > 0 {
-		lines = append(lines, r.path("rules.toml")+" has "+phrase.Count(r.Proposal.questions(), "open question")+
+		lines = append(lines, r.path("rules.toml")+" has "+humanize.Count(r.Proposal.questions(), "open question")+
 			". Each answer may bring more back.")
 	}
 	if caches := r.Plan.rules.skippedCaches(); caches != nil && restored > 0 {
-		lines = append(lines, "After the restore, empty the application's cache: "+phrase.Some(caches)+" may have old data.")
+		lines = append(lines, "After the restore, empty the application's cache: "+humanize.Some(caches)+" may have old data.")
 	}
 	if len(r.Plan.moves) > 0 && restored > 0 {
 		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")

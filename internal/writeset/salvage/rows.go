@@ -10,11 +10,11 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/lazy"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const rowsPreamble = `-- The rows of %s, before and after their change, in a schema of their own.
@@ -45,7 +45,7 @@ func (s *Study) RowsSchema() string {
 // WriteRows writes SQL that loads all lost rows, with their fate. Errors are those of the writer's Flush.
 func (p *Plan) WriteRows(out *bufio.Writer) {
 	schema := p.RowsSchema()
-	_, _ = fmt.Fprintf(out, rowsPreamble, phrase.Count(len(p.lost.entries), "transaction"), quote.Name(schema))
+	_, _ = fmt.Fprintf(out, rowsPreamble, humanize.Count(len(p.lost.entries), "transaction"), quote.Name(schema))
 	var tables lists.Groups[*Definition, *row]
 	log := newLoader(out, quote.Name(schema, "transactions"),
 		"_number BIGINT PRIMARY KEY, "+fateColumns+", why TEXT, connection BIGINT UNSIGNED, statements LONGTEXT")

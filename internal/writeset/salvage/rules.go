@@ -12,11 +12,11 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/edited"
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/textfile"
 	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // action is what a rule does. The values are the keys of the file.
@@ -61,7 +61,7 @@ var selectorText = lazy.Regexp(`^(.+?)(?: as (.+?))?(?: where (.+?) ?= ?(.*))?$`
 
 // ParseRules checks each name against the tables. Its errors name the line or the key.
 func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
-	if text, err = edited.Text(text); err != nil {
+	if text, err = textfile.Text(text); err != nil {
 		return nil, fmt.Errorf("it %w; save it as UTF-8", err)
 	}
 	var schemas map[string]map[action]map[string][]string
@@ -129,7 +129,7 @@ func (s *Study) unknownTable(name writeset.Name) error {
 	for i, d := range s.Tables {
 		known[i] = d.String()
 	}
-	if nearest := phrase.Nearest(name.String(), known); nearest != "" {
+	if nearest := humanize.Nearest(name.String(), known); nearest != "" {
 		return fmt.Errorf("there is no table %s; did you mean %s?", name, nearest)
 	}
 	return fmt.Errorf("there is no table %s among those whose definitions were read", name)

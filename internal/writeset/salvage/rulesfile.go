@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const rulesPreamble = `# Review each line, then pass this file to --rules. merge, add and skip are guessed from names.
@@ -53,7 +53,7 @@ func (s selector) text(schema string) string {
 // Write writes the file. Errors are those of the writer's Flush.
 func (p *Proposal) Write(out *bufio.Writer) {
 	_, restored := p.plan.Restored()
-	_, _ = fmt.Fprintf(out, rulesPreamble, len(p.lost.entries), restored, phrase.Count(p.questions(), "question"))
+	_, _ = fmt.Fprintf(out, rulesPreamble, len(p.lost.entries), restored, humanize.Count(p.questions(), "question"))
 	for i, r := range p.Rules {
 		if i == 0 || p.Rules[i-1].table.Schema != r.table.Schema {
 			_, _ = out.WriteString("\n[" + tomlKey(r.table.Schema) + "]\n")

@@ -17,8 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/process/owned"
-	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
@@ -94,7 +93,7 @@ func (s *Saved) Recall(dir string) {
 
 // Save writes a new file that only this user can read.
 func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
-	if err := errors.Join(os.MkdirAll(dir, 0o700), owned.Check(dir)); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), statefile.CheckOwner(dir)); err != nil {
 		return "", err
 	}
 	file, err := os.CreateTemp(dir, now.UTC().Format("20060102T150405Z")+"-*"+extension)

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // These tables record what has been restored, and which ids have changed, in the same transaction.
@@ -137,7 +137,7 @@ func (p *Plan) WriteSQL(out *bufio.Writer) {
 		check(all, "Not all was restored: see above. lost-rows.sql has the rows, by their piece.")+s.markRestored())
 }
 
-func pieces(count int) string { return phrase.Number(count, "piece of work", "pieces of work") }
+func pieces(count int) string { return humanize.Number(count, "piece of work", "pieces of work") }
 
 func (p *Plan) isCluster() string {
 	const status = "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS\n" +
@@ -213,7 +213,7 @@ func (s *script) statementsOf(w *piece) []string {
 
 func writeBlocks(out *bufio.Writer, w *piece, statements []string) {
 	first := w.entries[0]
-	_, _ = fmt.Fprintf(out, "\n-- piece %d: %s, %s\n", w.name(), phrase.Count(len(w.entries), "transaction"),
+	_, _ = fmt.Fprintf(out, "\n-- piece %d: %s, %s\n", w.name(), humanize.Count(len(w.entries), "transaction"),
 		first.At.UTC().Format(time.DateTime+" MST"))
 	for block, condition := 1, "@ready"; len(statements) > 0; block++ {
 		count, bytes := 1, len(statements[0])

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/sqltext"

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/owned"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/quote"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -63,7 +63,7 @@ func (t Tracker) Refresh(ctx context.Context, s *model.Snapshot) error {
 	marks, err := readMarks(ctx, session)
 	for _, lost := range open {
 		if slices.Contains(marks, restoredMark+lost.ID) {
-			lost.End = &model.LossEnd{Outcome: model.LossRestored, By: owned.Who(), At: time.Now()}
+			lost.End = &model.LossEnd{Outcome: model.LossRestored, By: statefile.Who(), At: time.Now()}
 			_ = t.Store.AddLoss(s, lost) // it is stored later, and the ledger can be read again
 		}
 	}

@@ -16,11 +16,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Source is the files of one node.
@@ -172,7 +172,7 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 	s.readBinlogs(ctx, r, func() bool { return len(r.Has) == 0 || wantsMore() }, note)
 	r.Finish()
 	if r.Damaged > 0 {
-		notes = append(notes, "Left out as damaged or too large: "+phrase.Count(r.Damaged, "write-set")+".")
+		notes = append(notes, "Left out as damaged or too large: "+humanize.Count(r.Damaged, "write-set")+".")
 	}
 	if len(r.Has) == 0 && r.Unnumbered == 0 {
 		return nil, errors.New(cmp.Or(strings.Join(notes, " "), s.Name+": no write-sets of Galera 4 were found"))

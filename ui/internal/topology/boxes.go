@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/bands"
@@ -19,7 +19,7 @@ func (d *painter) title(g *Group, detail int) string {
 	case g.Component != nil:
 		return d.BoxTitle(g.Component, detail)
 	case g.Kind == Scattered:
-		return d.dotted(g.Cluster, "non-Primary", phrase.Count(len(g.Cards()), "node")+", each alone")
+		return d.dotted(g.Cluster, "non-Primary", humanize.Count(len(g.Cards()), "node")+", each alone")
 	case g.Kind == Outside && d.Snap.AllUnreachable(): // they may all be members
 		return "Not reached"
 	case g.Kind == Outside:
@@ -27,7 +27,7 @@ func (d *painter) title(g *Group, detail int) string {
 	case len(d.Groups) > 1:
 		return "Without Galera"
 	}
-	return phrase.Agree(len(g.Cards()), "Server", "Servers")
+	return humanize.Agree(len(g.Cards()), "Server", "Servers")
 }
 
 // kind is the shortest title of a group of components.
@@ -74,7 +74,7 @@ func (d *painter) frame(g *Group, inside Drawing, width int) Drawing {
 	}
 	facts := d.differences(g)
 	if len(g.Sites) > 0 {
-		facts = slices.Insert(facts, 0, phrase.Agree(len(g.Sites), "segment ", "segments ")+phrase.And(g.Sites))
+		facts = slices.Insert(facts, 0, humanize.Agree(len(g.Sites), "segment ", "segments ")+humanize.And(g.Sites))
 	}
 	if g.Kept {
 		facts = slices.Insert(facts, 0, "kept")

@@ -13,7 +13,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/galeratop/galeratop/internal/testkit/short"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
@@ -73,7 +73,7 @@ func hostile(s *model.Snapshot) *model.Snapshot {
 func TestEverySizeIsKeptAndEveryNodeCanBeSelected(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, name := range slices.Sorted(maps.Keys(scenes)) {
-		for round := range 3 * short.Count(3) {
+		for round := range 3 * testkit.ShortCount(3) {
 			e, width, height := coloured(t, scenes[name]()), 40+random.IntN(170), 1+random.IntN(16)
 			switch round % 3 {
 			case 1:

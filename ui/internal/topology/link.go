@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -61,7 +61,7 @@ func unwatched(e *console.Env, n *model.Node) []Link {
 		return nil
 	}
 	cond := console.Condition{Symbol: e.G.Connecting, Word: "not watched here", St: e.St.Notice, Level: model.LevelNotice}
-	to := &model.Node{Name: phrase.Count(count, "replica"), FedBy: n.ID}
+	to := &model.Node{Name: humanize.Count(count, "replica"), FedBy: n.ID}
 	return []Link{{From: n.Name, FromID: n.ID, To: to, Source: &model.Source{}, Condition: cond, State: cond.Word}}
 }
 
@@ -117,7 +117,7 @@ func linkActivity(e *console.Env, l *model.Source) string {
 	case l.Running():
 		return ageText(l)
 	case l.Error().Code != 0:
-		return "error " + phrase.Int(l.Error().Code) + ": " + e.RedactError(l.Error().Text)
+		return "error " + humanize.Int(l.Error().Code) + ": " + e.RedactError(l.Error().Text)
 	case l.Receives == model.On:
 		return "receives, but applies nothing"
 	case l.Applies == model.On && l.Receives == model.Off:

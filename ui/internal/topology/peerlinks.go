@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -45,7 +45,7 @@ func (d *painter) peerLink(l *model.PeerLink, spots []Spot) wire {
 	case model.PeerTroubled:
 		mark, detail = d.G.Level[model.LevelWarning], faultWords[l.Fault][1]
 	case model.PeerRelayed:
-		detail += ", " + phrase.Or(lookup.MemberNames(d.Snap, l.Via...)) + " relays"
+		detail += ", " + humanize.Or(lookup.MemberNames(d.Snap, l.Via...)) + " relays"
 	}
 	second := l.Ends[1]
 	if second == model.ArbitratorName {
@@ -53,7 +53,7 @@ func (d *painter) peerLink(l *model.PeerLink, spots []Spot) wire {
 	}
 	return wire{
 		from: column(spots, l.Ends[0], ""), to: column(spots, second, names[1]),
-		st: st, about: phrase.And(names), detail: text{{st, detail}},
+		st: st, about: humanize.And(names), detail: text{{st, detail}},
 		label: text{{d.St.Accent, names[0]}, {st, " " + d.G.Rule + mark + d.G.Rule + " "}, {d.St.Accent, names[1]}},
 	}
 }
@@ -108,7 +108,7 @@ func linkCell(e *console.Env, a, b string) (draw.Style, string) {
 	case l.Bad():
 		return e.St.Crit, e.G.Down + " " + string(l.State)
 	case l.RTT.Known:
-		return e.St.Ok, e.G.Level[model.LevelOK] + " " + phrase.Millis(l.RTT.V/1000)
+		return e.St.Ok, e.G.Level[model.LevelOK] + " " + humanize.Millis(l.RTT.V/1000)
 	}
 	return e.St.Ok, e.G.Level[model.LevelOK] + " direct"
 }

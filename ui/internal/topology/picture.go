@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -133,7 +133,7 @@ func sitesOf(nodes []*model.Node) (sites []string) {
 			sites = lists.AppendNew(sites, segment.Text())
 		}
 	}
-	slices.SortFunc(sites, phrase.CompareNatural)
+	slices.SortFunc(sites, humanize.CompareNatural)
 	return sites
 }
 
@@ -273,7 +273,7 @@ func (c *carder) segments(of *model.Component) []Segment {
 	return segments
 }
 
-func byName(a, b Card) int { return phrase.CompareNatural(a.Name, b.Name) }
+func byName(a, b Card) int { return humanize.CompareNatural(a.Name, b.Name) }
 
 // UnknownSegment is the number of the members that cannot be asked for theirs.
 const UnknownSegment = -1

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Route is where some balancers send the same clients to the same servers.
@@ -107,7 +107,7 @@ func (c *carder) extend(r *Route, b *model.Backend) {
 		to = Target{n.ID, n.Name}
 	}
 	at, found := slices.BinarySearchFunc(r.To, to, func(a, b Target) int {
-		return cmp.Or(phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
+		return cmp.Or(humanize.CompareNatural(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 	})
 	if !found {
 		r.To = slices.Insert(r.To, at, to)

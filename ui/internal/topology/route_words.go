@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -62,7 +62,7 @@ func (d *painter) origin(r *Route, how detail) text {
 	}
 	switch {
 	case how == least && len(names) > 1:
-		return text{{d.St.Accent, phrase.Count(len(names), "balancer")}}
+		return text{{d.St.Accent, humanize.Count(len(names), "balancer")}}
 	case how == inFull:
 		return text{{d.St.Dim, strings.Join(programs, ", ") + " "}, {d.St.Accent, strings.Join(names, " ")}}
 	}
@@ -84,14 +84,14 @@ func (d *painter) course(r *Route, how detail) text {
 	}
 	who := [...]string{Writes: "writes", Lingering: "old clients", Reads: "reads"}[r.Kind]
 	if r.Kind == Lingering {
-		who = draw.ShortCount(r.Left) + " " + phrase.Agree(int(r.Left.V), "old client", who)
+		who = draw.ShortCount(r.Left) + " " + humanize.Agree(int(r.Left.V), "old client", who)
 	}
 	t := text{{st, who + " " + d.G.To + " "}}
 	switch {
 	case len(r.To) == 0:
 		return t.add(st, "NO NODE")
 	case len(r.To) > longestList, len(r.To) > 1 && how >= counted:
-		return t.add(st, phrase.Count(len(r.To), "node"))
+		return t.add(st, humanize.Count(len(r.To), "node"))
 	}
 	names := make([]string, len(r.To))
 	for i, to := range r.To {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -78,7 +78,7 @@ func (d *painter) summary(b brevity) (t text) {
 		next(text{{d.St.Crit, "different data"}})
 	}
 	if len(d.BadLinks) > 0 {
-		next(text{{d.St.Warn, d.G.Level[model.LevelWarning] + " " + phrase.Count(len(d.BadLinks), "bad link")}})
+		next(text{{d.St.Warn, d.G.Level[model.LevelWarning] + " " + humanize.Count(len(d.BadLinks), "bad link")}})
 	}
 	for i := range d.Transfers {
 		if !b.terse {
@@ -91,7 +91,7 @@ func (d *painter) summary(b brevity) (t text) {
 	} else if len(d.Links) > 0 {
 		summary, level := linkSummary(d.Links, "link")
 		if b.bare {
-			summary = d.G.Level[level] + " " + phrase.Count(len(d.Links), "link")
+			summary = d.G.Level[level] + " " + humanize.Count(len(d.Links), "link")
 		}
 		next(text{{d.St.Level(level), summary}})
 	}

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -81,7 +81,7 @@ func (d *painter) shownLinks(lines int) []Link {
 		lines-- // for the rest
 	}
 	slices.SortStableFunc(links[:max(min(lines, len(links)), 0)], func(a, b Link) int {
-		return cmp.Or(cmp.Compare(b.Condition.Level, a.Condition.Level), phrase.CompareNatural(a.To.Name, b.To.Name))
+		return cmp.Or(cmp.Compare(b.Condition.Level, a.Condition.Level), humanize.CompareNatural(a.To.Name, b.To.Name))
 	})
 	return links
 }
@@ -96,10 +96,10 @@ func (d *painter) rest(n int) text {
 		parts, level = append(parts, "data that differs"), model.LevelCritical
 	}
 	if bad := min(others, len(d.BadLinks)); bad > 0 {
-		parts, level = append(parts, phrase.Count(bad, "more bad link")), max(level, model.LevelWarning)
+		parts, level = append(parts, humanize.Count(bad, "more bad link")), max(level, model.LevelWarning)
 	}
 	if transfers := min(n-len(links), len(d.Transfers)); transfers > 0 {
-		parts = append(parts, phrase.Count(transfers, "more transfer"))
+		parts = append(parts, humanize.Count(transfers, "more transfer"))
 	}
 	if len(links) > 0 {
 		summary, worst := linkSummary(links, "more link")
@@ -121,9 +121,9 @@ func linkSummary(links []Link, noun string) (summary string, worst model.Level) 
 			troubled++
 		}
 	}
-	summary = phrase.Count(len(links), noun)
+	summary = humanize.Count(len(links), noun)
 	if troubled > 0 {
-		summary += ", " + phrase.Int(int64(troubled)) + " in trouble"
+		summary += ", " + humanize.Int(int64(troubled)) + " in trouble"
 	}
 	if age := oldest(links); age != "" {
 		summary += ", " + age
@@ -184,7 +184,7 @@ func (d *painter) parting(p *model.Parting) wire {
 				names[j] = n.Name
 			}
 		}
-		sides[i] = phrase.Some(names)
+		sides[i] = humanize.Some(names)
 		if side.GivenUp {
 			sides[i] += " (given up)"
 		} else if i == kept {

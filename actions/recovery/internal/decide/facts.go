@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Facts are all that the decision rests on.
@@ -105,7 +105,7 @@ func (ms Members) names() string {
 	for i, m := range ms {
 		all[i] = m.Name
 	}
-	return phrase.And(all)
+	return humanize.And(all)
 }
 
 // choosable reports whether a member is known to have data from which a cluster could go on.

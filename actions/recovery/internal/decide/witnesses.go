@@ -3,9 +3,9 @@ package decide
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // witnesses each return the sides that one kind of evidence tells apart, or nil; the most telling come first. They get
@@ -98,7 +98,7 @@ func leftBehind(f *Facts, all Members) *Conflict {
 		}
 	}
 	c.Title = "Which side do you keep? The cluster continued without writes that " +
-		strays.names() + " " + phrase.Agree(len(strays), "has", "have")
+		strays.names() + " " + humanize.Agree(len(strays), "has", "have")
 	c.Sides = append([]Members{f.Primaries[0]}, f.lineages(strays)...)
 	return c
 }
@@ -139,7 +139,7 @@ func heldApart(f *Facts, all Members) *Conflict {
 	c := &Conflict{
 		Code: "held", Name: "An earlier recovery has held a node",
 		Advice: "Ask who has run recover, and whose data was kept.",
-		Title:  "Which side do you keep? " + held.names() + " " + phrase.Agree(len(held), "is", "are") + " held",
+		Title:  "Which side do you keep? " + held.names() + " " + humanize.Agree(len(held), "is", "are") + " held",
 		Means: "galeratop holds a node whose data differs from the others'. Usually that node was given up. " +
 			"Its seqno cannot be compared with theirs.",
 		Sides: f.lineages(held),

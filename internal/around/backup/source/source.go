@@ -15,9 +15,9 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Sources are the places that may know of a cluster's backups.
@@ -89,7 +89,7 @@ func choose(all []model.Backup, now time.Time) (last, notCounted *model.Backup) 
 	var good, flawed []model.Backup
 	for _, b := range all {
 		if b.Ended.Sub(now) > maxAhead {
-			b.Flaw = "it is dated " + phrase.Roughly(b.Ended.Sub(now)) + " ahead: a clock or a time zone is wrong"
+			b.Flaw = "it is dated " + humanize.Roughly(b.Ended.Sub(now)) + " ahead: a clock or a time zone is wrong"
 		}
 		switch {
 		case b.Ended.IsZero():

@@ -6,8 +6,8 @@ import (
 	"path"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // The statements that switch the plugin on and off. Each list is for one session, and changes only that node.
@@ -57,7 +57,7 @@ func ByHand(nodes ...*model.Node) string {
 		names[i] = n.Name
 	}
 	lines := func(statements []string) string { return "  " + strings.Join(statements, ";\n  ") + ";\n" }
-	return "run this in one session on " + phrase.Or(names) + ":\n" + lines(On) +
+	return "run this in one session on " + humanize.Or(names) + ":\n" + lines(On) +
 		"and some seconds later:\n" + lines(Off) +
 		"Then read and remove the file. On " + names[0] + " it is " + model.Printable(Path(nodes[0]), 300)
 }

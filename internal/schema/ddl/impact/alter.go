@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func (m *migration) alter(ctx context.Context, r *Result, s *ddl.Statement, name ddl.Name) {
@@ -136,7 +136,7 @@ func (m *migration) estimate(ctx context.Context, r *Result, t *table, c *ddl.Ch
 	}
 	for _, n := range m.nodes {
 		if free, known := m.free[n.Name]; known && free < r.DiskBytes {
-			r.add(note(DiskFull, Dangerous, "only %s of disk space is free", phrase.Bytes(free)).on(n.Name))
+			r.add(note(DiskFull, Dangerous, "only %s of disk space is free", humanize.Bytes(free)).on(n.Name))
 		}
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -128,7 +128,7 @@ func (l *locks) on(tables []ddl.Name) []Note {
 		}
 	}
 	slices.Sort(held)
-	using := l.transactions(holders, Stalls, "open on "+phrase.Some(slices.Compact(held)))
+	using := l.transactions(holders, Stalls, "open on "+humanize.Some(slices.Compact(held)))
 	return slices.Concat(slices.Compact(found), using, l.unseen(len(tables) > 0))
 }
 
@@ -164,7 +164,7 @@ func (l *locks) transactions(ids []uint64, ifLingering Verdict, where string) []
 		verdict = ifLingering
 	}
 	return []Note{note(Transaction, verdict, "%s %s; the oldest, %s, for %s. %s",
-		phrase.Number(len(ids), "transaction is", "transactions are"), where, l.thread(oldest), phrase.Span(l.age(oldest)), effect)}
+		humanize.Number(len(ids), "transaction is", "transactions are"), where, l.thread(oldest), humanize.Span(l.age(oldest)), effect)}
 }
 
 func (l *locks) age(thread uint64) time.Duration {

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 var errNotPlain = errors.New("galeratop would have to run an expression of the file that has a subquery, a variable or a rare function")

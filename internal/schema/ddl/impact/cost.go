@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Range is an estimate of a duration.
@@ -23,7 +23,7 @@ func (r Range) String() string {
 		if d < 10*time.Second {
 			return fmt.Sprintf("%.1fs", d.Seconds())
 		}
-		return phrase.Roughly(d)
+		return humanize.Roughly(d)
 	}
 	high := span(max(r.High+tenth-1, tenth).Truncate(tenth))
 	if r.Low < tenth {

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Table, keys []ddl.ForeignKey) {
@@ -185,4 +185,4 @@ func (m *migration) tablesOf(ctx context.Context, r *Result, schema string) []dd
 	return names
 }
 
-func rowCount(n int64) string { return phrase.Count(int(n), "row") }
+func rowCount(n int64) string { return humanize.Count(int(n), "row") }

@@ -3,7 +3,7 @@ package impact
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
+	"github.com/galeratop/galeratop/internal/testkit"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/score"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -262,5 +262,5 @@ func TestTheRealStallIsInsideTheRange(t *testing.T) {
 		}
 		t.Logf("%-5t %5.2fs in %-14s %-7s %s", within, took.Seconds(), r.Stall, r.Algorithm, change)
 	}
-	score.AtLeast(t, "of 20 stalls that are inside their predicted range", float64(inside), 18)
+	testkit.AtLeast(t, "of 20 stalls that are inside their predicted range", float64(inside), 18)
 }

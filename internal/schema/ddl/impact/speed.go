@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // speed is what a timed read says about a server as it is loaded now.
@@ -36,7 +36,7 @@ func (c *cluster) timeFor(ctx context.Context, t *table, cost time.Duration) (to
 	if s := t.speed; s != nil && s.factor > 0 {
 		took, basis = around(time.Duration(float64(cost)*s.factor)).plus(Range{High: s.disk}), "a timed read on "+s.node
 	}
-	basis = fmt.Sprintf("about %s in %s, and %s", rowCount(t.now.Rows), phrase.Bytes(size), basis)
+	basis = fmt.Sprintf("about %s in %s, and %s", rowCount(t.now.Rows), humanize.Bytes(size), basis)
 	if size > c.least("innodb_buffer_pool_size") {
 		took.High *= 2
 		basis += "; the table is larger than the buffer pool, so a slow disk can make it longer"

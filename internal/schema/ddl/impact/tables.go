@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // table is what a name stands for after the statements so far.
@@ -113,7 +113,7 @@ func (c *cluster) load(ctx context.Context, name ddl.Name) *table {
 			t.notes = append(t.notes, note(NotRead, Unknown, "%s: %v", name, errs[i]).on(n.Name))
 		default:
 			if found := ddl.Differences(s.Table, other.Table); len(found) > 0 {
-				t.notes = append(t.notes, note(Differs, Dangerous, "%s differs between %s and %s: %s", name, reference, n.Name, phrase.Some(found)))
+				t.notes = append(t.notes, note(Differs, Dangerous, "%s differs between %s and %s: %s", name, reference, n.Name, humanize.Some(found)))
 			}
 			s.Rows, s.DataBytes, s.IndexBytes = max(s.Rows, other.Rows), max(s.DataBytes, other.DataBytes), max(s.IndexBytes, other.IndexBytes)
 			s.HiddenDocID, s.RowVersions = s.HiddenDocID || other.HiddenDocID, max(s.RowVersions, other.RowVersions)

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // advise finds a way around the stall of an ALTER.
@@ -33,7 +33,7 @@ func (m *migration) advise(ctx context.Context, r *Result, t *table, c *ddl.Chan
 		return
 	}
 	r.Way, r.Command = OnlineTool, command
-	r.Advice = fmt.Sprintf("copy it in small steps, which needs %s of disk space. ", phrase.Bytes(t.now.DataBytes+t.now.IndexBytes))
+	r.Advice = fmt.Sprintf("copy it in small steps, which needs %s of disk space. ", humanize.Bytes(t.now.DataBytes+t.now.IndexBytes))
 	if m.galera {
 		r.Advice += "Only " + writer.Name + " was seen to take writes. First make sure that no job writes to the table on another node, " +
 			"and that no balancer moves the writers: rows that are deleted there during the copy can come back. "

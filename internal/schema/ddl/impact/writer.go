@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // watchWriters is for how long after the snapshot the nodes' writes are counted.
@@ -73,5 +73,5 @@ func soleWriter(s *model.Snapshot, nodes []*model.Node) (*model.Node, error) {
 	case 1:
 		return writers[0], nil
 	}
-	return nil, fmt.Errorf("%s take writes: %w", phrase.And(names), errWriters)
+	return nil, fmt.Errorf("%s take writes: %w", humanize.And(names), errWriters)
 }

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
-	"github.com/galeratop/galeratop/internal/server/quote"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -85,7 +85,7 @@ func (m *migration) follow(ctx context.Context, r *Result, s *ddl.Statement, t *
 	}
 	if s.Source != nil && known {
 		if from := m.table(ctx, s.Source.Tables[0]); from.err == nil && len(selected(s.Source, from)) != len(columns) {
-			r.reject("its query does not give %s", phrase.Count(len(columns), "column"))
+			r.reject("its query does not give %s", humanize.Count(len(columns), "column"))
 		}
 	}
 	before := t.rows
@@ -241,7 +241,7 @@ func (m *migration) checkWriteSet(ctx context.Context, r *Result, e *extent) {
 		return
 	}
 	r.Stall = w.stall()
-	r.Basis = fmt.Sprintf("the other nodes apply up to %s in one write-set of about %s", rowCount(w.rows), phrase.Bytes(w.bytes))
+	r.Basis = fmt.Sprintf("the other nodes apply up to %s in one write-set of about %s", rowCount(w.rows), humanize.Bytes(w.bytes))
 	if err := m.exceeded(w); err != nil {
 		r.note(WriteSetLimit, Dangerous, "%v: the transaction would be rolled back", err)
 	}
@@ -260,7 +260,7 @@ func (m *migration) exceeded(w writeSet) error {
 		return fmt.Errorf("about %s exceed wsrep_max_ws_rows = %d", rowCount(w.rows), most)
 	}
 	if most := m.least("wsrep_max_ws_size"); most > 0 && w.bytes > most && !m.streams() {
-		return fmt.Errorf("about %s exceed wsrep_max_ws_size = %s", phrase.Bytes(w.bytes), phrase.Bytes(most))
+		return fmt.Errorf("about %s exceed wsrep_max_ws_size = %s", humanize.Bytes(w.bytes), humanize.Bytes(most))
 	}
 	return nil
 }

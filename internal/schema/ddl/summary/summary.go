@@ -8,12 +8,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
-	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 const width = 80
@@ -26,10 +25,10 @@ func Text(report *impact.Report) string {
 		if brief(report, r) {
 			b.WriteString(label + model.Printable(r.Statement, width-len(label)) + "\n")
 		} else {
-			b.WriteString("\n" + wrap.Hanging(label, model.Printable(r.Statement, 2*width), width))
+			b.WriteString("\n" + humanize.Hanging(label, model.Printable(r.Statement, 2*width), width))
 		}
 		for _, f := range facts(report, r) {
-			b.WriteString(wrap.Hanging(fmt.Sprintf("  %-11s", f.label), f.text, width))
+			b.WriteString(humanize.Hanging(fmt.Sprintf("  %-11s", f.label), f.text, width))
 		}
 		if r.Command != "" {
 			b.WriteString("    " + r.Command + "\n")
@@ -40,12 +39,12 @@ func Text(report *impact.Report) string {
 	}
 	b.WriteString("\n")
 	for _, text := range general(report) {
-		b.WriteString(wrap.Hanging("Now: ", text, width))
+		b.WriteString(humanize.Hanging("Now: ", text, width))
 	}
 	if text := assumption(report); text != "" {
-		b.WriteString(wrap.Hanging("", text, width))
+		b.WriteString(humanize.Hanging("", text, width))
 	}
-	b.WriteString(wrap.Hanging("", verdict(report), width))
+	b.WriteString(humanize.Hanging("", verdict(report), width))
 	return strings.TrimLeft(strings.ReplaceAll(b.String(), "\n\n\n", "\n\n"), "\n")
 }
 
@@ -129,7 +128,7 @@ func facts(report *impact.Report, r *impact.Result) []fact {
 }
 
 func disk(report *impact.Report, need int64) string {
-	text := "about " + phrase.Bytes(need)
+	text := "about " + humanize.Bytes(need)
 	if report.Galera {
 		text += " on each node"
 	}
@@ -138,7 +137,7 @@ func disk(report *impact.Report, need int64) string {
 	}
 	free := slices.Sorted(maps.Keys(report.FreeBytes))
 	for i, name := range free {
-		free[i] = fmt.Sprintf("%s has %s free", name, phrase.Bytes(report.FreeBytes[name]))
+		free[i] = fmt.Sprintf("%s has %s free", name, humanize.Bytes(report.FreeBytes[name]))
 	}
 	return text + "; " + strings.Join(free, ", ")
 }
@@ -162,7 +161,7 @@ func general(report *impact.Report) []string {
 	}
 	texts := slices.Sorted(maps.Keys(nodes))
 	for i, text := range texts {
-		texts[i] = about(phrase.And(nodes[text]), text)
+		texts[i] = about(humanize.And(nodes[text]), text)
 	}
 	return texts
 }
@@ -179,10 +178,10 @@ func verdict(report *impact.Report) string {
 	for _, r := range report.Statements {
 		lines[r.Verdict] = append(lines[r.Verdict], strconv.Itoa(r.Line))
 	}
-	parts := []string{phrase.Count(len(report.Statements), "statement")}
+	parts := []string{humanize.Count(len(report.Statements), "statement")}
 	for v := impact.Dangerous; v > impact.Harmless && len(report.Statements) > 1; v-- {
 		if at := slices.Compact(lines[v]); len(at) > 0 {
-			parts = append(parts, fmt.Sprintf("%s in %s %s", v, phrase.Agree(len(at), "line", "lines"), phrase.Some(at)))
+			parts = append(parts, fmt.Sprintf("%s in %s %s", v, humanize.Agree(len(at), "line", "lines"), humanize.Some(at)))
 		}
 	}
 	return fmt.Sprintf("%s: %s: %s", report.Cluster, strings.ToUpper(report.Verdict.String()), strings.Join(parts, "; "))

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/safe"
 )
 
 const asProgram = "GALERATOP_TEST_RUN"

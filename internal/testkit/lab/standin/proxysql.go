@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/galeratop/galeratop/demo/protocol"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/demo/protocol"
 	"github.com/galeratop/galeratop/model"
 )
 

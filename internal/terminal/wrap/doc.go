@@ -1,2 +1,0 @@
-// Package wrap breaks the prose of commands into lines. It never splits a word, so flags and paths can be copied.
-package wrap
