@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 // Acks stores the findings acknowledged on this machine, by cluster. They affect only the display, so they have their

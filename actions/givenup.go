@@ -10,7 +10,6 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -83,7 +82,7 @@ func (r *Runner) recordDivergence(p *Plan, stage Stage) error {
 	case rebuilt:
 		return r.apart.MarkRebuilt(s, id, "", r.Options.Clock())
 	case !s.GivenUp(id):
-		return r.apart.GiveUp(s, append(lookup.GivenUp(s), id), r.Options.Clock())
+		return r.apart.GiveUp(s, append(model.GivenUpIDs(s), id), r.Options.Clock())
 	}
 	return nil
 }
@@ -123,7 +122,7 @@ func (r *Runner) DeclareEqual(ids []string) error {
 	if err := r.Options.Audit.write(line); err != nil {
 		return fmt.Errorf("the audit log cannot be written: %w", err)
 	}
-	r.unshared.Store(len(lookup.GivenUp(s)) > 0)
+	r.unshared.Store(len(model.GivenUpIDs(s)) > 0)
 	if err := r.apart.MarkEqual(s, ids, now); err != nil {
 		return err
 	}
@@ -147,7 +146,7 @@ func (r *Runner) shareDecision(ctx context.Context) error {
 		return nil
 	}
 	s := r.Latest()
-	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
+	kept := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
 	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note {
 		note := r.apart.NoteFor(s, n.ID)
 		note.GivenUp.By = statefile.Who()

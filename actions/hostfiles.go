@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // NodeOptions holds the contents of a node's option files.

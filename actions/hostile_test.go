@@ -15,14 +15,13 @@ import (
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Every registered action is planned for every node of the same worlds. What a plan does is read from its statements and
@@ -75,9 +74,9 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 	case id == "kill-query", id == "kill-connection":
 		kind := map[string]kill.Kind{"kill-query": kill.Query, "kill-connection": kill.Connection}[id]
 		out = append(out, kill.Plan(s.Snapshot, session, []threads.ThreadKey{{Node: n.ID, Thread: 7}}, kind))
-	case slices.Contains([]string{clue.StopStatement, clue.CloseIdle, clue.LimitAccount, clue.LiftLimit}, id):
+	case slices.Contains([]string{model.StopStatement, model.CloseIdle, model.LimitAccount, model.LiftLimit}, id):
 		out = append(out, sweepPlan(s, id, n))
-	case id == clue.RefuseStatement, id == clue.RemoveQueryRule:
+	case id == model.RefuseStatement, id == model.RemoveQueryRule:
 		out = append(out, queryRulePlan(s, id, n))
 	case id == alter.Index:
 		out = append(out, indexTurn(t, s, n).Plan(s.Snapshot, session, nil))
@@ -96,23 +95,23 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 
 func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
 	survey := &sweep.Survey{
-		Selector: sweep.Selector{Form: "select ?", Idle: id == clue.CloseIdle, User: "web", Nodes: []string{n.ID}},
+		Selector: sweep.Selector{Form: "select ?", Idle: id == model.CloseIdle, User: "web", Nodes: []string{n.ID}},
 	}
 	switch id {
-	case clue.LimitAccount:
+	case model.LimitAccount:
 		account := &accountlimit.Survey{Survey: survey, Accounts: []accountlimit.Account{{Host: "%"}}}
 		return account.Plan(s.Snapshot, actions.Session{}, 1)
-	case clue.LiftLimit:
-		limits := []clue.AccountLimit{{User: "web", Host: "%", Limit: 1}}
+	case model.LiftLimit:
+		limits := []model.AccountLimit{{User: "web", Host: "%", Limit: 1}}
 		return accountlimit.PlanLift(s.Snapshot, actions.Session{}, n.ID, limits)
 	}
 	return survey.Plan(s.Snapshot, actions.Session{}, sweep.Order{Lasts: time.Minute})
 }
 
 func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
-	rule, behindProxy := clue.QueryRule{By: "dba@ops1"}, *s.Snapshot
-	behindProxy.Balancers = []model.Balancer{{Name: "lb1", Found: clue.AtBalancer{Rules: []clue.QueryRule{rule}}}}
-	if id == clue.RemoveQueryRule {
+	rule, behindProxy := model.QueryRule{By: "dba@ops1"}, *s.Snapshot
+	behindProxy.Balancers = []model.Balancer{{Name: "lb1", Found: model.AtBalancer{Rules: []model.QueryRule{rule}}}}
+	if id == model.RemoveQueryRule {
 		return queryrule.PlanRemoval(&behindProxy, actions.Session{}, rule)
 	}
 	survey := &sweep.Survey{Selector: sweep.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}

@@ -15,12 +15,11 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // Hosts is how the hosts of a cluster's nodes are reached. The zero value reaches
@@ -42,7 +41,7 @@ type Hosts struct {
 	// Dial connects to a group port, to see whether a server runs on a host that cannot be read. It may be nil.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Traces takes the errors that traces have read on the hosts. It may be nil.
-	Traces *clue.Traces
+	Traces *model.Traces
 }
 
 // Known reports whether commands can be run on hosts at all.

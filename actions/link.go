@@ -6,11 +6,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/sampled"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // links holds a run's connections, one per node.

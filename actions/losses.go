@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -18,7 +17,7 @@ func (r *Runner) RecordLoss(ctx context.Context, lost model.LostWrites) error {
 	if s == nil {
 		return errNoSnapshot
 	}
-	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
+	kept := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
 	return errors.Join(r.apart.AddLoss(s, lost), r.Options.Hosts.NoteLoss(ctx, kept, lost))
 }
 

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // ManagerOf returns who manages a node's server now, or nil if that is unknown. It also works without access to hosts.

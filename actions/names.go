@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -18,4 +17,4 @@ func ConfirmName(s *model.Snapshot, n *model.Node) string {
 }
 
 // Names joins node names: "db1, db2 and db3".
-func Names(nodes []*model.Node) string { return humanize.And(lookup.Names(nodes)) }
+func Names(nodes []*model.Node) string { return humanize.And(model.Names(nodes)) }

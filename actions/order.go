@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -78,7 +77,7 @@ func WithDonors(s *model.Snapshot, nodes []*model.Node) []*model.Node {
 	if !slices.ContainsFunc(nodes, func(n *model.Node) bool { return !n.Up() && !n.Plain() }) {
 		return nodes
 	}
-	donors := lookup.Where(s.Nodes, func(n *model.Node) bool { return n.Synced() && !slices.Contains(nodes, n) })
+	donors := model.NodesWhere(s.Nodes, func(n *model.Node) bool { return n.Synced() && !slices.Contains(nodes, n) })
 	return slices.Concat(nodes, donors)
 }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	_ "github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
+	"github.com/galeratop/galeratop/model"
 )
 
 var update = flag.Bool("update", false, "write the list of actions in the manual anew")
@@ -23,15 +23,15 @@ func TestReferenceOfActions(t *testing.T) {
 	// Actions that are in no menu have no name in the code.
 	names := map[string]string{
 		"kill-query": "Kill query (`x`)", "kill-connection": "Kill connection (`X`)", "set-variable": "Change a setting (`c`, `C`)",
-		clue.StopStatement:   "Kill all copies of a statement (`x` in Top queries)",
-		clue.CloseIdle:       "Close the idle connections of an account (`a` on its finding)",
-		clue.LimitAccount:    "Limit the connections of an account (`l` after either)",
-		clue.LiftLimit:       "Lift that limit (`a` on its finding)",
-		clue.RefuseStatement: "Hold a statement back with a query rule (`a` on its finding)",
-		clue.RemoveQueryRule: "Remove that rule (`a` on its finding)",
-		alter.Index:          "Add or drop an index on one node (`F`, `ddl --run`)",
-		alter.IndexAtOnce:    "Add or drop an index on all nodes at once (`F`, `ddl --run`)",
-		alter.Instant:        "Instant schema change (`ddl --run`)",
+		model.StopStatement:   "Kill all copies of a statement (`x` in Top queries)",
+		model.CloseIdle:       "Close the idle connections of an account (`a` on its finding)",
+		model.LimitAccount:    "Limit the connections of an account (`l` after either)",
+		model.LiftLimit:       "Lift that limit (`a` on its finding)",
+		model.RefuseStatement: "Hold a statement back with a query rule (`a` on its finding)",
+		model.RemoveQueryRule: "Remove that rule (`a` on its finding)",
+		alter.Index:           "Add or drop an index on one node (`F`, `ddl --run`)",
+		alter.IndexAtOnce:     "Add or drop an index on all nodes at once (`F`, `ddl --run`)",
+		alter.Instant:         "Instant schema change (`ddl --run`)",
 	}
 	onHost := map[string]string{}
 	for _, a := range service.Actions() {
@@ -47,7 +47,7 @@ func TestReferenceOfActions(t *testing.T) {
 		if slices.Contains([]string{"drain", "drain-kill", "undrain"}, id) {
 			runs = "at the balancers, over SQL"
 		}
-		if id == clue.RefuseStatement || id == clue.RemoveQueryRule {
+		if id == model.RefuseStatement || id == model.RemoveQueryRule {
 			runs = "at ProxySQL"
 		}
 		if name == "" {

@@ -7,7 +7,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 )
@@ -29,8 +28,8 @@ func TestKillsSettingsAndSchemaChangesNameTheirRisksInAShortPlan(t *testing.T) {
 		kill.PlanWatch(s.Snapshot, actions.Session{}, kill.NewWatch(rule)): true,
 	}
 	for _, id := range []string{
-		"kill-query", "kill-connection", clue.StopStatement, clue.CloseIdle, clue.LimitAccount, clue.LiftLimit,
-		clue.RefuseStatement, clue.RemoveQueryRule, alter.Index, alter.IndexAtOnce, alter.Instant,
+		"kill-query", "kill-connection", model.StopStatement, model.CloseIdle, model.LimitAccount, model.LiftLimit,
+		model.RefuseStatement, model.RemoveQueryRule, alter.Index, alter.IndexAtOnce, alter.Instant,
 	} {
 		hurts[plansOf(t, s, id, s.Nodes[0])[0]] = true
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/repair"
 )
 
 // flaw is the stored form of a model.Flaw, which has to outlast the error log. One that is settled stays in the record,

@@ -3,8 +3,8 @@ package apart
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // conclude stores which side of each parting the judge keeps. It works on the record and not on the snapshot's partings,

@@ -6,7 +6,6 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -70,7 +69,7 @@ func (r *record) adoptNotes(s *model.Snapshot, logs []nodeLog) bool {
 // stillAway returns the nodes of a note that no holder has seen return, and those of them that were presumed dead.
 func stillAway(s *model.Snapshot, note *notes.GivenUp, holders map[*Log]*notes.GivenUp) (losers, presumed []string) {
 	for i, names := range note.Nodes {
-		found := lookup.Where(s.Nodes, func(n *model.Node) bool { return isCalled(n, names) })
+		found := model.NodesWhere(s.Nodes, func(n *model.Node) bool { return isCalled(n, names) })
 		away := len(found) == 1
 		for l, g := range holders {
 			away = away && l.showsNoReturn(g, names)

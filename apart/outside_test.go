@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 // withOutsiders returns a group of db1 and db2, with db3 and db4 outside. Their last Primary Component had the given

@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
+	"github.com/galeratop/galeratop/model/repair"
 )
 
 // View is the membership of a Primary Component, as logged. With Galera 4 it is an event in the total order and has its

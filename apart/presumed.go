@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -39,7 +38,7 @@ func (r *record) isPresumed(s *model.Snapshot, id string) bool {
 
 // keptNodes returns the nodes that are not given up.
 func (p *parting) keptNodes(s *model.Snapshot) []*model.Node {
-	return lookup.Where(s.Nodes, func(n *model.Node) bool {
+	return model.NodesWhere(s.Nodes, func(n *model.Node) bool {
 		m := p.memberFor(s, n.ID)
 		return m != nil && !m.GivenUp
 	})
@@ -47,14 +46,14 @@ func (p *parting) keptNodes(s *model.Snapshot) []*model.Node {
 
 // servedSince returns the presumed members of a Primary Component that has existed since, without any kept node.
 func (p *parting) servedSince(s *model.Snapshot, logs map[string]*Log) []*model.Node {
-	presumed := lookup.Where(s.Nodes, func(n *model.Node) bool {
+	presumed := model.NodesWhere(s.Nodes, func(n *model.Node) bool {
 		m, l := p.memberFor(s, n.ID), logs[n.ID]
 		rebuilt := (p.NewHistory != "" && historyOf(n) == p.NewHistory) || (l != nil && l.Copied.After(p.Since))
 		return m != nil && m.presumed() && !rebuilt
 	})
 	for _, n := range presumed {
 		if has := viewSince(s, n, logs[n.ID], p.Since); has != nil && !slices.ContainsFunc(p.keptNodes(s), has) {
-			return lookup.Where(presumed, has)
+			return model.NodesWhere(presumed, has)
 		}
 	}
 	return nil
@@ -62,7 +61,7 @@ func (p *parting) servedSince(s *model.Snapshot, logs map[string]*Log) []*model.
 
 // viewSince tells the members of a Primary Component that a node may have been in since a time, or is nil.
 func viewSince(s *model.Snapshot, n *model.Node, l *Log, since time.Time) func(*model.Node) bool {
-	if c := lookup.ComponentOf(s, n.ID); n.Up() && c != nil && c.Primary && n.Sample.At.After(since) {
+	if c := model.ComponentOf(s, n.ID); n.Up() && c != nil && c.Primary && n.Sample.At.After(since) {
 		return func(o *model.Node) bool { return slices.Contains(c.Nodes, o.ID) || slices.Contains(c.Silent, o.ID) }
 	}
 	var view *View
@@ -84,7 +83,7 @@ func viewSince(s *model.Snapshot, n *model.Node, l *Log, since time.Time) func(*
 func (r *record) reopen(s *model.Snapshot, declared int, alive []*model.Node) {
 	old := &r.Partings[declared]
 	next := parting{Since: old.Since, Known: model.PartingSeen, Proof: []model.Evidence{{
-		Node: strings.Join(lookup.Names(alive), ", "), Variable: "declared dead",
+		Node: strings.Join(model.Names(alive), ", "), Variable: "declared dead",
 		Value: formatTime(old.Since) + ", but Primary apart from the others since",
 	}}}
 	for _, n := range old.keptNodes(s) {

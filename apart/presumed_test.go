@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestADeclarationEndsOnlyIfTheNodesHaveServedSince(t *testing.T) {

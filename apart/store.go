@@ -8,10 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Store records diverged data for all clusters. Consoles share its file, which is never rotated, and check it for
@@ -195,7 +194,7 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
 	logs := b.Logs()
 	history := keptHistory(s, losers, logs)
-	silent := lookup.IDs(lookup.Where(s.Nodes, func(n *model.Node) bool { return !n.Up() }))
+	silent := model.IDs(model.NodesWhere(s.Nodes, func(n *model.Node) bool { return !n.Up() }))
 	return b.decide(func(r *record) bool {
 		r.endPresumptions(s, logs) // this choice is made in view of what refutes them
 		settled := r.keepRows(s, losers, now)

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

@@ -3,9 +3,9 @@ package bundle
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // variables renders the settings that differ, are dangerous or are not at their defaults, one column per node.

@@ -14,11 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 // verdict is what check found, in the terms of monitoring plugins.
@@ -205,7 +204,7 @@ func (a *app) warnOfUnmatched(t *config.Target, findings []model.Finding, checke
 	if t.Privacy {
 		return
 	}
-	for _, line := range lookup.Unmatched(t.Limits, findings, checked) {
+	for _, line := range model.Unmatched(t.Limits, findings, checked) {
 		a.warn(line)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -23,7 +22,7 @@ func writeDetails(out io.Writer, format, prefix, section string, s *model.Snapsh
 	line := func(label, text string) {
 		b.WriteString(humanize.Hanging(label, model.Printable(text, 2000), detailsWidth))
 	}
-	for _, gap := range lookup.GapsByReason(s) {
+	for _, gap := range model.GapsByReason(s) {
 		line(prefix+"not seen: ", gap.What+" ("+gap.Why+")")
 	}
 	for i := range s.Findings {
@@ -40,7 +39,7 @@ func writeDetails(out io.Writer, format, prefix, section string, s *model.Snapsh
 		for step, do := range f.Do {
 			line(fmt.Sprintf("  do %d: ", step+1), do)
 		}
-		if lines := lookup.AcceptLines(section, f); lines != nil {
+		if lines := model.AcceptLines(section, f); lines != nil {
 			b.WriteString("  if this is intended, add to config.toml:\n    " + strings.Join(lines, "\n    ") + "\n")
 		}
 	}

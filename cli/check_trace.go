@@ -11,21 +11,20 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
 )
 
 // traceErrors traces the nodes on which statements fail or, as the counters miss many errors, else all that answer. It
 // returns the names of those that it could not trace, and says why on the standard error.
 func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (missed []string, err error) {
 	hosts, traced := &on.hosts, nodesToTrace(s)
-	if byHand := lookup.Where(traced, canInstall); len(byHand) > 0 && !hosts.Known() {
+	if byHand := model.NodesWhere(traced, canInstall); len(byHand) > 0 && !hosts.Known() {
 		for _, n := range byHand {
 			missed = append(missed, n.Name)
 		}
-		a.warn("a trace reads a file on the host, so add --ssh. Or " + plugin.ByHand(byHand...))
+		a.warn("a trace reads a file on the host, so add --ssh. Or " + dialect.TraceByHand(byHand...))
 		traced = slices.DeleteFunc(traced, canInstall)
 	}
 	if len(traced) == 0 {
@@ -42,7 +41,7 @@ func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (
 	failures := make([]error, len(traced))
 	var all safe.Group
 	for i, n := range traced {
-		all.Go(func() { failures[i] = traceNode(ctx, runner, nodes.Plan(s, session, n.ID, plugin.Action, ""), n) })
+		all.Go(func() { failures[i] = traceNode(ctx, runner, nodes.Plan(s, session, n.ID, dialect.TraceAction, ""), n) })
 	}
 	all.Wait()
 	var quiet []string
@@ -55,7 +54,7 @@ func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (
 		}
 	}
 	if len(quiet) > 0 && len(quiet) == len(traced) {
-		a.warn("the trace saw no error on " + humanize.And(quiet) + "; " + plugin.Blind)
+		a.warn("the trace saw no error on " + humanize.And(quiet) + "; " + dialect.TraceBlind)
 	}
 	return missed, nil
 }
@@ -70,7 +69,7 @@ func canInstall(n *model.Node) bool {
 
 // traceNode only reads where the site logs the errors already.
 func traceNode(ctx context.Context, runner *actions.Runner, plan *actions.Plan, n *model.Node) error {
-	if hosts := runner.Hosts(); plugin.Active(n) && hosts.Known() {
+	if hosts := runner.Hosts(); dialect.TraceActive(n) && hosts.Known() {
 		found, err := sqlerrors.Of(hosts, n).Watch(ctx, ctx.Done())
 		if err != nil {
 			return errors.New(model.Printable(err.Error(), 200))
@@ -104,10 +103,10 @@ func (v verdict) withoutTrace(missed []string) verdict {
 }
 
 func nodesToTrace(s *model.Snapshot) []*model.Node {
-	up := lookup.Where(s.Members().Nodes, (*model.Node).Up)
+	up := model.NodesWhere(s.Members().Nodes, (*model.Node).Up)
 	for _, f := range s.Findings {
-		if f.Action == plugin.Action && f.Level >= model.LevelWarning {
-			return lookup.Where(up, func(n *model.Node) bool { return slices.Contains(f.Nodes, n.ID) })
+		if f.Action == dialect.TraceAction && f.Level >= model.LevelWarning {
+			return model.NodesWhere(up, func(n *model.Node) bool { return slices.Contains(f.Nodes, n.ID) })
 		}
 	}
 	return up

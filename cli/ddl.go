@@ -18,9 +18,9 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
-	"github.com/galeratop/galeratop/internal/schema/ddl/script"
 	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl/script"
 )
 
 const ddlHelp = `ddl says what a schema change would do to the cluster as it is now: the algorithm, for how long all writes would stand

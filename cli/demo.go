@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
@@ -110,7 +109,7 @@ func (a *app) listScenarios() error {
 // demoHosts returns the simulated hosts. They start no real process.
 func demoHosts(sim *demo.Cluster) actions.Hosts {
 	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
-	return actions.Hosts{Transport: way, Name: sim.HostOf, Traces: new(clue.Traces)}
+	return actions.Hosts{Transport: way, Name: sim.HostOf, Traces: new(model.Traces)}
 }
 
 // displayFlagsOnly overrides the connection flags, so that no real cluster's settings are used.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/model"
@@ -100,9 +99,9 @@ func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) e
 		return err
 	}
 	all := cmp.Or(a.discover(ctx, t), &model.Snapshot{}).Nodes
-	found := lookup.Where(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
+	found := model.NodesWhere(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
 	if len(found) != 1 {
-		return usage("--sudoers %s: name one of the nodes: %s", name, humanize.Or(lookup.Names(all)))
+		return usage("--sudoers %s: name one of the nodes: %s", name, humanize.Or(model.Names(all)))
 	}
 	d := doctor.Doctor{Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp}
 	script, err := d.Installer(ctx, found[0])

@@ -17,9 +17,9 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 const explainHelp = `explain says why a statement is slow: its plan in words, the index that would cure it or why none can, and whether
@@ -35,7 +35,7 @@ there is none.`
 
 func (a *app) explain() *cobra.Command {
 	var f config.Flags
-	q := advice.Question{Typed: true}
+	q := indexadvice.Question{Typed: true}
 	var values []string
 	var format string
 	c := &cobra.Command{
@@ -74,13 +74,13 @@ func (a *app) explain() *cobra.Command {
 }
 
 // advise asks the least busy node, and compares the others with it.
-func (a *app) advise(ctx context.Context, f config.Flags, q advice.Question, values []string) (*advice.Advice, error) {
+func (a *app) advise(ctx context.Context, f config.Flags, q indexadvice.Question, values []string) (*indexadvice.Advice, error) {
 	if strings.TrimSpace(q.Process.Query) == "" {
 		return nil, usage("name the statement with -e")
 	}
 	if len(values) > 0 {
 		var err error
-		if q.Process.Query, err = advice.WithValues(q.Process.Query, values); err != nil {
+		if q.Process.Query, err = indexadvice.WithValues(q.Process.Query, values); err != nil {
 			return nil, fmt.Errorf("--value: %w", err)
 		}
 	}
@@ -132,11 +132,11 @@ func noPlan(x *model.Explanation, private bool) error {
 
 // explained is the output of explain.
 type explained struct {
-	*advice.Advice
-	Words    []advice.Line `json:"words"`
-	Commands []string      `json:"commands,omitempty"`
-	Columns  []string      `json:"explain_columns"`
-	Rows     [][]string    `json:"explain_rows"`
+	*indexadvice.Advice
+	Words    []indexadvice.Line `json:"words"`
+	Commands []string           `json:"commands,omitempty"`
+	Columns  []string           `json:"explain_columns"`
+	Rows     [][]string         `json:"explain_rows"`
 }
 
 func (x *explained) text() string {

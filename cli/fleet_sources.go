@@ -7,8 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/mark"
 )
 

@@ -17,9 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
@@ -125,7 +123,7 @@ var requestOf = map[string]string{
 func TestNoSourceIsMissedInSilence(t *testing.T) {
 	calm := new(spoiler).check(t)
 	for _, r := range calm.Nodes[0].Found.Readings {
-		if r.State != clue.Complete {
+		if r.State != model.Complete {
 			t.Errorf("undisturbed: %+v", r)
 		}
 		for _, how := range []string{"denied", "failed", "late"} {
@@ -133,7 +131,7 @@ func TestNoSourceIsMissedInSilence(t *testing.T) {
 			got := s.check(t)
 			named := slices.ContainsFunc(got.NotSeen, func(u model.Unseen) bool { return u.Source == r.Source })
 			if !s.hit.Load() || !named {
-				t.Errorf("%s is %s (%t): not seen: %q", r.Source, how, s.hit.Load(), lookup.Gaps(got))
+				t.Errorf("%s is %s (%t): not seen: %q", r.Source, how, s.hit.Load(), model.Gaps(got))
 			}
 		}
 	}

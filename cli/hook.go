@@ -17,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 // maxQueuedEvents limits the events waiting for the hook, which handles them one at a time, in order. Further events

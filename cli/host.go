@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/remote"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -61,7 +60,7 @@ func hostsOf(t *config.Target) actions.Hosts {
 	return actions.Hosts{
 		Transport: wayOf(t), Name: t.HostOf, Custom: serviceCommands(t), User: t.ServerUser,
 		DefaultsFile: func(string) string { return t.ServerDefaults }, Manager: configuredManager(t),
-		Dial: groupDialer(t), Traces: new(clue.Traces),
+		Dial: groupDialer(t), Traces: new(model.Traces),
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 const logsHelp = `logs merges the error logs of several nodes into one timeline, and says what it means: why starts failed, whether

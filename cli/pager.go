@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 var pageRetries = backoff.Range{First: time.Second, Last: 30 * time.Second}

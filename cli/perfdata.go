@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // perfData renders Nagios performance data: label=value[unit];warn;crit;min;max. Unknown values are omitted.

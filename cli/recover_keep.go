@@ -8,9 +8,8 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/internal/around/backup"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/backup"
 )
 
 // confirmKeep has the operator confirm that the named nodes have the right rows. The steps that follow replace the data
@@ -44,9 +43,9 @@ func supposeKeep(scratch *apart.Store, s *model.Snapshot, names []string) error 
 // nodesNotKept returns the IDs and names of all members except the named ones.
 func nodesNotKept(s *model.Snapshot, names []string) (ids, called []string, err error) {
 	for _, name := range names {
-		namesakes := lookup.Where(s.Nodes, func(n *model.Node) bool { return strings.EqualFold(n.SharedName, name) })
+		namesakes := model.NodesWhere(s.Nodes, func(n *model.Node) bool { return strings.EqualFold(n.SharedName, name) })
 		if name != "" && len(namesakes) > 1 {
-			return nil, nil, sharedName(name, lookup.Names(namesakes))
+			return nil, nil, sharedName(name, model.Names(namesakes))
 		}
 	}
 	var kept []string

@@ -14,10 +14,9 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // target resolves the flags, prints warnings, and prompts for the password if needed.
@@ -139,7 +138,7 @@ func start(ctx context.Context, c *collector.Collector, t *config.Target, wait b
 
 // requireGalera returns an error if servers answer, but none with Galera.
 func requireGalera(s *model.Snapshot) error {
-	up := lookup.Where(s.Nodes, (*model.Node).Up)
+	up := model.NodesWhere(s.Nodes, (*model.Node).Up)
 	if len(up) == 0 || slices.ContainsFunc(up, func(n *model.Node) bool { return isGalera(n.Sample) }) {
 		return nil
 	}

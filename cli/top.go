@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/record"
-	"github.com/galeratop/galeratop/topsql"
 )
 
 const topHelp = `top ranks statements by their total time, as the Top queries pane does.

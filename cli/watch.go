@@ -12,11 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 // verdictChange is a line of check --watch in its JSON form; docs/reference/output.md describes it.
@@ -141,7 +140,7 @@ type debouncer struct {
 func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
 	gaps := ""
 	if v.code == exitOK && diagnosis.Caveats(s) != nil {
-		gaps = strings.Join(lookup.Gaps(s), ", ")
+		gaps = strings.Join(model.Gaps(s), ", ")
 	}
 	subject := s.Node(v.about.About)
 	listed := subject != nil && judge.IsMember(subject)

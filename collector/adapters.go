@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 )
@@ -15,9 +14,9 @@ type LogNews func(ctx context.Context) (text string, zone *time.Location, err er
 
 // looker is the type of Options.FollowUps.
 type looker interface {
-	Due(s *model.Snapshot, n *model.Node) clue.Checks
-	Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks clue.Checks) clue.Found
-	Traced(n *model.Node, now time.Time) *clue.Errors
+	Due(s *model.Snapshot, n *model.Node) model.Checks
+	Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks model.Checks) model.Found
+	Traced(n *model.Node, now time.Time) *model.ClientErrors
 }
 
 // allSources returns Options.Sources, followed by those that the other options stand for.

@@ -3,10 +3,10 @@ package collector
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/diagnosis/replication"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/replication"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // chainWalk follows a replica's link up to the origin. It reads only what each link says about its own source, so that

@@ -6,11 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func (ns nodes) byAddress(address string) *node {
@@ -286,8 +285,8 @@ func disambiguateNames(nodes []*model.Node) {
 
 // markListed marks the nodes that the newest view of a reachable Primary Component names.
 func markListed(nodes []*model.Node) {
-	witnesses := lookup.Where(nodes, func(o *model.Node) bool {
-		return o.Up() && o.Status().InPrimary() && !lookup.Superseded(nodes, o)
+	witnesses := model.NodesWhere(nodes, func(o *model.Node) bool {
+		return o.Up() && o.Status().InPrimary() && !model.Superseded(nodes, o)
 	})
 	for _, n := range nodes {
 		n.Listed = slices.ContainsFunc(witnesses, func(o *model.Node) bool {

@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // HostReader reads the resources of a node's host through one login. It is closed after its first error.

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // throttleSST keeps pausing the joiner's rsync until end is called, so that a small SST takes as long as a large one.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 // incident describes an expected finding.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // A joiner's gcache starts where it joined. However little it holds, it keeps growing until it wraps around.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 // installed starts three nodes as MariaDB is installed, with an application and an account that has only PROCESS.

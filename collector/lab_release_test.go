@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // TestEachReleaseIsUnderstood has what was seen to differ between the releases of MariaDB.

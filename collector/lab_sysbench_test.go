@@ -11,8 +11,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // mixSeconds is how long sysbench runs, in seconds.

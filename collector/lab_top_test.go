@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // The bad query reads two million combinations, the usual one a third of that.

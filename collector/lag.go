@@ -3,8 +3,8 @@ package collector
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/gtid"
 )
 
 // Seconds_Behind is the age of the event being applied: it is NULL while a thread is stopped and 0 while nothing

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
@@ -122,15 +121,15 @@ func (l *logState) explainWork(n *model.Node) {
 		return
 	}
 	n.Found.StoppedCleanly = l.host.StoppedCleanly()
-	if !n.Found.Work.In(clue.Working) || run.End != errorlog.Unended {
+	if !n.Found.Work.In(model.Working) || run.End != errorlog.Unended {
 		return
 	}
 	work := *n.Found.Work
 	switch {
 	case run.Told:
-		work.Phase = clue.Flushing
+		work.Phase = model.Flushing
 	case !run.Joined:
-		work.Phase = clue.Recovering
+		work.Phase = model.Recovering
 	}
 	n.Found.Work = &work
 }

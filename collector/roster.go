@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/roster"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -207,7 +206,7 @@ func (a *assembler) rosterEntry(n *node, now time.Time) (e roster.Node, known bo
 			e.Accepted = now
 		}
 		e.Name = view.Name
-		if segment := lookup.Segment(view); segment.Known {
+		if segment := model.Segment(view); segment.Known {
 			e.Segment = &segment.V
 		}
 		if place := view.GroupAddress(); place.Host != "" {

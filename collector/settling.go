@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 // Settling decides when a one-shot command has seen enough snapshots: detecting a hung server takes some seconds, and

@@ -11,11 +11,10 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/headroom"
 	"github.com/galeratop/galeratop/report"
 )
 
@@ -98,7 +97,7 @@ func subjectKey(subject string) string {
 func (d *document) checkHeadroom(cluster string, c *clusterConfig) error {
 	var known []string
 	for _, resource := range slices.Sorted(maps.Keys(headroom.Kinds)) {
-		if resource != clue.Directory {
+		if resource != model.Directory {
 			known = append(known, string(resource))
 		}
 	}
@@ -107,7 +106,7 @@ func (d *document) checkHeadroom(cluster string, c *clusterConfig) error {
 		if !slices.Contains(known, name) {
 			return &Error{Where: where, What: "there is no such resource", Hint: keyHint(strings.ToLower(name), known)}
 		}
-		if name == string(clue.IDs) { // lower counters are not read
+		if name == string(model.AutoIDs) { // lower counters are not read
 			least = 70
 		}
 		if percent := c.Headroom[name]; percent < least || percent > 100 {
@@ -160,9 +159,9 @@ func (c *clusterConfig) limits(now time.Time) model.Limits {
 		limits[id] = limit
 	}
 	if len(c.Headroom) > 0 {
-		limit, shares := ofRule(headroom.Rule), clue.Shares{}
+		limit, shares := ofRule(headroom.Rule), model.Shares{}
 		for name, percent := range c.Headroom {
-			shares[clue.Resource(name)] = float64(percent) / 100
+			shares[model.Resource(name)] = float64(percent) / 100
 		}
 		limit.Shares = &shares
 		limits[headroom.Rule] = limit

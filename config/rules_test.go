@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -52,12 +50,12 @@ func TestABadRuleIsRefusedWithItsLine(t *testing.T) {
 
 func TestThePrintedLinesAcceptOnlyTheirSubject(t *testing.T) {
 	about := func(subject, node string) model.Finding {
-		return model.Finding{Rule: "running-out", Level: model.LevelWarning, Blame: clue.Blame{Subject: subject, Node: node}}
+		return model.Finding{Rule: "running-out", Level: model.LevelWarning, Blame: model.Blame{Subject: subject, Node: node}}
 	}
 	accepted := []model.Finding{about("shop.country", ""), about(`/srv/a "b"`, "db1"), about("", "db2")}
 	lines := []string{rulesHead, "[clusters.shop.headroom]", "disk = 80"}
 	for _, f := range accepted {
-		lines = append(lines, lookup.AcceptLines("shop", &f)...)
+		lines = append(lines, model.AcceptLines("shop", &f)...)
 	}
 	d, err := parseDocument("config.toml", []byte(strings.Join(lines, "\n")))
 	if err != nil {
@@ -70,7 +68,7 @@ func TestThePrintedLinesAcceptOnlyTheirSubject(t *testing.T) {
 	for i, f := range all {
 		equal(t, fmt.Sprint(f.Blame), f.Silenced(), i < len(accepted))
 	}
-	equal(t, "share", (*limits["running-out"].Shares)[clue.Room], 0.8)
+	equal(t, "share", (*limits["running-out"].Shares)[model.Room], 0.8)
 }
 
 func TestABadSubjectOrShareIsRefusedWithItsLine(t *testing.T) {

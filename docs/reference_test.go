@@ -10,9 +10,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/themes"
 )
 
@@ -28,7 +28,7 @@ func TestReferenceOfFindings(t *testing.T) {
 		usual[r.ID] = r.Level
 	}
 	if len(examples) != len(usual) {
-		t.Fatalf("%d rules have %d examples; run: go test ./diagnosis -update", len(usual), len(examples))
+		t.Fatalf("%d rules have %d examples; run: go test ./model/diagnosis -update", len(usual), len(examples))
 	}
 	var text strings.Builder
 	text.WriteString(docpage.Head("id", "level", "example", "meaning"))

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 )
 
 type metricQuery struct {

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 )
 
 // Server is a Prometheus-compatible server.

@@ -3,8 +3,6 @@ package model
 import (
 	"slices"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/clue"
 )
 
 // BalancerKind is the program that a load balancer runs. The values are also those of kind in config.toml.
@@ -44,7 +42,7 @@ type Balancer struct {
 	// Backends are the servers of the pools that lead to this cluster, pool by pool, as last read.
 	Backends []Backend `json:"backends,omitempty"`
 	// Found is for the diagnosis, whose findings carry what matters of it.
-	Found clue.AtBalancer `json:"-"`
+	Found AtBalancer `json:"-"`
 }
 
 // Up reports whether Backends are current.

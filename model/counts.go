@@ -3,8 +3,6 @@ package model
 import (
 	"cmp"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/clue"
 )
 
 // Counter is one of the servers' counters that tell how their clients fare.
@@ -114,7 +112,7 @@ type Tallies struct {
 	// Unreplicated are tables of engines that Galera leaves alone. They are read only while one seems to be written.
 	Unreplicated []UnreplicatedTable
 	// Errors are the last ones in the history of performance_schema, or nil. They are read only while statements fail.
-	Errors *clue.Errors
+	Errors *ClientErrors
 }
 
 // TallyKind is what a Tally counts.

@@ -1,10 +1,6 @@
 package model
 
-import (
-	"time"
-
-	"github.com/galeratop/galeratop/internal/clue"
-)
+import "time"
 
 // Finding is a current or potential problem, with its evidence.
 type Finding struct {
@@ -34,7 +30,7 @@ type Finding struct {
 	Action string `json:"action,omitempty"`
 	Thread uint64 `json:"thread,omitempty"`
 	// Blame orders the findings of a level, and aims an action at a statement or an account. It is not recorded.
-	Blame clue.Blame `json:"-"`
+	Blame Blame `json:"-"`
 	// Recover is true if the guided recovery can resolve it.
 	Recover bool      `json:"recover,omitempty"`
 	Nodes   []string  `json:"nodes,omitempty"` // IDs of the nodes concerned

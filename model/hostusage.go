@@ -3,7 +3,7 @@ package model
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/sockets"
+	"github.com/galeratop/galeratop/model/sockets"
 )
 
 // HostUsage is what the kernel of a node's host reports, within the limits of the server's container or unit. Shares

@@ -1,9 +1,5 @@
 package model
 
-import (
-	"github.com/galeratop/galeratop/internal/clue"
-)
-
 // Limits are the rules that config.toml lowers or silences for a cluster, by ID.
 type Limits map[string]Limit
 
@@ -11,8 +7,8 @@ type Limits map[string]Limit
 type Limit struct {
 	Level  Level
 	Reason string
-	For    *Limits      // further ones, each for one table, account, path or node; may be nil
-	Shares *clue.Shares // for the rule running-out; may be nil
+	For    *Limits // further ones, each for one table, account, path or node; may be nil
+	Shares *Shares // for the rule running-out; may be nil
 }
 
 // Lowering says that a finding has a lower level than its rule gave it.

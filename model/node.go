@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/clue"
 )
 
 // Link is the state of galeratop's connection to a node.
@@ -115,7 +113,7 @@ type Node struct {
 	// Host is what the node's host reports; nil without access to it.
 	Host *HostUsage `json:"host,omitempty"`
 	// Found is what the checks beside the samples have found, and how far each source has been read.
-	Found clue.Found `json:"found,omitzero"`
+	Found Found `json:"found,omitzero"`
 	// Aborts is what its error log tells of brute-force aborts; nil if that was never read for them.
 	Aborts *Aborts `json:"aborts,omitempty"`
 	// Manager is who starts and stops its server; nil if that is unknown.

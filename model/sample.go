@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/clue"
 )
 
 // Sample is the result of one poll of a node.
@@ -154,7 +152,7 @@ type Transactions struct {
 	// LockTables lists the idle threads of Rows that are under LOCK TABLES. With autocommit, such a thread has no row.
 	LockTables []uint64 `json:"lock_tables,omitempty"`
 	// Rollbacks are the transactions that are being undone, also those without a thread.
-	Rollbacks []clue.Rollback `json:"rollbacks,omitempty"`
+	Rollbacks []Rollback `json:"rollbacks,omitempty"`
 }
 
 // Complete reports whether a thread that is not among the rows had no transaction. The list may be nil.

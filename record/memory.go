@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 )
 
 // Limit is the default size limit of a Memory, in bytes.

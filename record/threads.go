@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // threadDelta encodes a node's threads relative to the previous line. Unchanged threads, mostly sleeping ones, have no

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/backup"
 	"github.com/galeratop/galeratop/report/servers"
 )
 

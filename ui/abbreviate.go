@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -32,7 +32,7 @@ func abbreviateNodes(e *console.Env, text string, width int) string {
 	if !draw.Wider(text, width) {
 		return text
 	}
-	names := slices.DeleteFunc(lookup.Names(e.Snap.Nodes), func(name string) bool { return len(name) < longName })
+	names := slices.DeleteFunc(model.Names(e.Snap.Nodes), func(name string) bool { return len(name) < longName })
 	if len(names) < 2 {
 		return text
 	}

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"strconv"
 
-	"github.com/galeratop/galeratop/diagnosis"
-
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -10,10 +10,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -325,7 +324,7 @@ func (m *explainMode) text(width int, spaced bool) []string {
 // accept adds the lines that silence the finding for its subject, which privacy may have to hide.
 func (m *explainMode) accept(p *console.Page) *console.Page {
 	e := &m.of.Env
-	lines := lookup.AcceptLines(m.of.Opt.Section, &m.chosen)
+	lines := model.AcceptLines(m.of.Opt.Section, &m.chosen)
 	if lines == nil || e.Privacy {
 		return p
 	}

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func splitFindings() []model.Finding {

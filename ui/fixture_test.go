@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // noon is when the fixtures' first tick was.

@@ -3,7 +3,6 @@ package ui
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
@@ -31,8 +30,8 @@ func (s *shell) logWanted() (node string, at time.Time) {
 	if p, ok := s.Pane().(eventPicker); ok && p.PickedEvent() != nil {
 		wanted, at = append(wanted, p.PickedEvent().Nodes...), p.PickedEvent().At
 	}
-	down := lookup.Where(s.Snap.Nodes, func(n *model.Node) bool { return !n.Up() })
-	wanted = append(wanted, lookup.IDs(down)...)
+	down := model.NodesWhere(s.Snap.Nodes, func(n *model.Node) bool { return !n.Up() })
+	wanted = append(wanted, model.IDs(down)...)
 	if len(s.Snap.Findings) > 0 {
 		wanted = append(wanted, s.Snap.Findings[0].Nodes...)
 	}

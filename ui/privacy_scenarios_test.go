@@ -26,12 +26,12 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -8,10 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/serving/exporter"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -34,7 +33,7 @@ func checkStandings(t *testing.T, e *console.Env) {
 		isOut, card := !standing.IsMember(), e.Condition(n)
 		for who, disagrees := range map[string]bool{
 			"the verdict": isOut && s.Headline.Level == model.LevelOK && !n.Defunct(),
-			"the card":    strings.HasPrefix(card.Word, "Synced") && (isOut || standing.Place == clue.Silent),
+			"the card":    strings.HasPrefix(card.Word, "Synced") && (isOut || standing.Place == model.Silent),
 			"the metrics": !hasMetric(n, fmt.Sprintf("standing=%q", standing.Place)) ||
 				(isOut && hasMetric(n, `state="synced"`)),
 			"recover": isOut && n.Up() && recovery.Next(&recovery.Evidence{Snapshot: s}).Kind == steps.Done,
@@ -43,7 +42,7 @@ func checkStandings(t *testing.T, e *console.Env) {
 				t.Errorf("%s is %s, and %s says otherwise: %q, %q", n.Name, standing.Place, who, card.Word, s.Headline.Text)
 			}
 		}
-		if !slices.Contains(clue.Places, standing.Place) || standing.Since.After(s.At) {
+		if !slices.Contains(model.Places, standing.Place) || standing.Since.After(s.At) {
 			t.Errorf("%s: want a place since some time, got %+v", n.Name, standing)
 		}
 	}

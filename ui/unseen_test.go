@@ -3,8 +3,8 @@ package ui
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

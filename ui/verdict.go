@@ -5,10 +5,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/storm"
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -109,7 +108,7 @@ func putCaveat(s *console.Console, l *draw.Line) {
 	if diagnosis.Caveats(s.Snap) == nil {
 		return
 	}
-	count := humanize.Count(len(lookup.Gaps(s.Snap)), "check") + " limited"
+	count := humanize.Count(len(model.Gaps(s.Snap)), "check") + " limited"
 	for _, caveat := range []string{count + ": v says why", count + " (v)"} {
 		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
 			l.Fill("", " ", spare).Put(s.St.Dim, caveat)

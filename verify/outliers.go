@@ -3,8 +3,8 @@ package verify
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // dataCopy is one copy of the data: a whole cluster, or a server without Galera.

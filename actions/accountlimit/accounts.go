@@ -11,7 +11,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -99,13 +98,13 @@ func readGlobalLimit(ctx context.Context, s *ask.Session) (limit int64, err erro
 const inTotalOrder = "SET SESSION wsrep_OSU_method = 'TOI'"
 
 // alterUser has IF EXISTS, so that it does not stop a replica that lacks the account.
-func alterUser(l clue.AccountLimit, to int64) string {
+func alterUser(l model.AccountLimit, to int64) string {
 	const sql = "ALTER USER IF EXISTS %s@%s WITH MAX_USER_CONNECTIONS %d"
 	return fmt.Sprintf(sql, quote.Plain(l.User), quote.Plain(l.Host), to)
 }
 
 // change replaces a limit, unless somebody else has, and reads it back.
-func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, from, to int64) actions.Outcome {
+func change(ctx context.Context, r *actions.Run, step int, l model.AccountLimit, from, to int64) actions.Outcome {
 	ctx, cancel := context.WithTimeout(ctx, sweep.Patience+actions.ApplyTimeout)
 	defer cancel()
 	n := r.Runner.Latest().Node(r.Plan.Steps[step].Node)

@@ -12,13 +12,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func look(t *testing.T, c *actiontest.Console) *Survey {
@@ -91,7 +90,7 @@ func TestALimitOnARealCluster(t *testing.T) {
 	}
 }
 
-func standingOn(t *testing.T, c *actiontest.Console, dir string) []clue.AccountLimit {
+func standingOn(t *testing.T, c *actiontest.Console, dir string) []model.AccountLimit {
 	t.Helper()
 	stored, err := ReadLimits(dir, c.Latest(), true)
 	cluster.Must(t, err)

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
@@ -16,17 +15,17 @@ import (
 // lift is the subject of a plan that gives accounts their earlier limits.
 type lift struct {
 	node   string
-	limits []clue.AccountLimit
+	limits []model.AccountLimit
 }
 
 // PlanLift returns the plan to undo the limits of one user, which a node has.
-func PlanLift(s *model.Snapshot, session actions.Session, node string, limits []clue.AccountLimit) *actions.Plan {
+func PlanLift(s *model.Snapshot, session actions.Session, node string, limits []model.AccountLimit) *actions.Plan {
 	return (&lift{node, limits}).plan(s, session, nil)
 }
 
 func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []string) *actions.Plan {
 	p := sweep.BlankPlan(s, session, l.node)
-	p.Action, p.Subject, p.Declared = clue.LiftLimit, l, declared
+	p.Action, p.Subject, p.Declared = model.LiftLimit, l, declared
 	p.Title = "Lift the connection limit of " + mark.User(l.limits[0].User)
 	own := checkOwnHistory(s).RefusedAs(codeReplicates)
 	own.Waivers = []actions.Waiver{{
@@ -35,7 +34,7 @@ func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []strin
 			"It is safer to run this ALTER USER on the source.",
 	}}
 	p.Add(own)
-	addAlters(p, s, []string{l.node}, l.limits, func(l clue.AccountLimit) int64 { return l.Before })
+	addAlters(p, s, []string{l.node}, l.limits, func(l model.AccountLimit) int64 { return l.Before })
 	permit.Check(p, s, p.Steps)
 	p.Effects = []string{"The account's clients can log in again."}
 	risk.Add(p, "Unless the application is fixed, the overload comes back.")

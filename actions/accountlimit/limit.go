@@ -9,18 +9,16 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/model/overload"
 )
 
 // Why a limit is refused.
@@ -33,8 +31,8 @@ const (
 
 func init() {
 	actions.Register(
-		&actions.Action{ID: clue.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
-		&actions.Action{ID: clue.LiftLimit, Replan: replanLift, Execute: executeLift},
+		&actions.Action{ID: model.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
+		&actions.Action{ID: model.LiftLimit, Replan: replanLift, Execute: executeLift},
 	)
 }
 
@@ -56,10 +54,10 @@ func (v *Survey) Limits() []int64 {
 }
 
 // changes returns the accounts whose limit is not that low already.
-func (v *Survey) changes(limit int64) (all []clue.AccountLimit) {
+func (v *Survey) changes(limit int64) (all []model.AccountLimit) {
 	for _, a := range v.Accounts {
 		if now := cmp.Or(a.Limit, v.globalLimit); now == 0 || now > limit { // its own limit replaces the global one
-			all = append(all, clue.AccountLimit{User: v.User, Host: a.Host, Limit: limit, Before: a.Limit})
+			all = append(all, model.AccountLimit{User: v.User, Host: a.Host, Limit: limit, Before: a.Limit})
 		}
 	}
 	return all
@@ -68,7 +66,7 @@ func (v *Survey) changes(limit int64) (all []clue.AccountLimit) {
 // Plan returns the plan to limit the account, and to close its connections above the limit.
 func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *actions.Plan {
 	p := v.NewPlan(s, session)
-	p.Action, p.Subject = clue.LimitAccount, &job{v.KillsAbove(int(limit)), v, limit}
+	p.Action, p.Subject = model.LimitAccount, &job{v.KillsAbove(int(limit)), v, limit}
 	p.Word = cmp.Or(p.Cluster, p.Word)
 	p.Title = "Limit " + mark.User(v.User) + " to " + humanize.Count(int(limit), "connection") + " on each node"
 	if own := checkOwnHistory(s); own.Verdict != actions.Met {
@@ -80,7 +78,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 		const text = "the global max_user_connections is %d already, and this limit would not lower it"
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf(text, v.globalLimit)))
 	}
-	addAlters(p, s, v.Nodes, changes, func(l clue.AccountLimit) int64 { return l.Limit })
+	addAlters(p, s, v.Nodes, changes, func(l model.AccountLimit) int64 { return l.Limit })
 	v.CheckKills(s, p, p.Steps...)
 	closing := v.Step(s, "KILL CONNECTION for those above the limit that are idle without a transaction")
 	if !v.Idle {
@@ -131,7 +129,7 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 	ours := func(n *model.Node) bool { return n.Sample.Server.User == v.User }
 	odd := func(a Account) bool { return !quote.IsPlain(v.User + a.Host) }
 	switch {
-	case v.inRoutine(), v.Call != culprit.NoSign:
+	case v.inRoutine(), v.Call != overload.NoSign:
 		return actions.NewRefusal(codeDefiner, "this account may only be the definer of a routine that runs the statement, "+
 			"and the server does not show who calls it. Find the statement's index instead")
 	case v.User == "root" || slices.ContainsFunc(v.NodesIn(s), ours):
@@ -157,7 +155,7 @@ func (j *job) byHand(s *model.Snapshot) (lines []string) {
 	changes := j.survey.changes(j.limit)
 	if len(j.survey.Accounts) == 0 {
 		lines = []string{"-- first look up its host and its present limit in mysql.user, and @@global.max_user_connections"}
-		changes = []clue.AccountLimit{{User: j.User, Host: "%", Limit: j.limit}}
+		changes = []model.AccountLimit{{User: j.User, Host: "%", Limit: j.limit}}
 	}
 	lines = append(lines, beforeAlters(s)...)
 	for _, l := range changes {
@@ -181,7 +179,7 @@ func beforeAlters(s *model.Snapshot) []string {
 	return []string{inTotalOrder + ";"}
 }
 
-func lifts(limits []clue.AccountLimit) (all []string) {
+func lifts(limits []model.AccountLimit) (all []string) {
 	for _, l := range limits {
 		all = append(all, alterUser(l, l.Before)+";")
 	}
@@ -190,7 +188,7 @@ func lifts(limits []clue.AccountLimit) (all []string) {
 
 // addAlters adds a step for each account, with the guards of a schema change: ALTER USER runs in total order too.
 func addAlters(
-	p *actions.Plan, s *model.Snapshot, busy []string, all []clue.AccountLimit, to func(clue.AccountLimit) int64,
+	p *actions.Plan, s *model.Snapshot, busy []string, all []model.AccountLimit, to func(model.AccountLimit) int64,
 ) {
 	if len(all) == 0 || len(busy) == 0 {
 		return
@@ -228,9 +226,9 @@ func nodeForAccounts(s *model.Snapshot, busy []string) *model.Node {
 	if slices.ContainsFunc(busy, func(id string) bool { return members.Node(id) == nil }) {
 		return nil
 	}
-	synced := lookup.Where(members.Nodes, (*model.Node).Synced)
+	synced := model.NodesWhere(members.Nodes, (*model.Node).Synced)
 	ruling := judge.Of(s)
-	calm := lookup.Where(synced, func(n *model.Node) bool {
+	calm := model.NodesWhere(synced, func(n *model.Node) bool {
 		return !slices.Contains(busy, n.ID) && ruling.Reason(n.ID, model.PoolWrites) == judge.Synced
 	})
 	return cmp.Or(append(calm, synced...)...)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,7 +16,7 @@ import (
 // record is the way back from a limit. It belongs to the cluster that has its state UUID or one of its servers: a name
 // may be shared, a recovery may begin a new history, and servers are replaced. Earlier releases stored neither.
 type record struct {
-	clue.AccountLimit
+	model.AccountLimit
 	StateUUID string   `json:"state_uuid,omitempty"`
 	Servers   []string `json:"servers,omitempty"`
 }
@@ -30,7 +29,7 @@ func recordsIn(dir string) statefile.File[records] {
 	return statefile.File[records]{Path: statefile.In(dir, "account-limits.json")}
 }
 
-func recordOf(l clue.AccountLimit, s *model.Snapshot) record {
+func recordOf(l model.AccountLimit, s *model.Snapshot) record {
 	r := record{AccountLimit: l}
 	for _, n := range s.Members().Nodes {
 		if n.Sample != nil {
@@ -66,7 +65,7 @@ func editRecords(dir string, edit func(records)) error {
 }
 
 // remember is called before a limit is set. If it replaces one of ours, the way back still leads to the site's own.
-func remember(r *actions.Run, l clue.AccountLimit) error {
+func remember(r *actions.Run, l model.AccountLimit) error {
 	next := recordOf(l, r.Runner.Latest())
 	next.Since = time.Now().UTC()
 	return editRecords(filepath.Dir(r.Runner.Options.Audit.Path), func(all records) {
@@ -81,7 +80,7 @@ func remember(r *actions.Run, l clue.AccountLimit) error {
 	})
 }
 
-func forget(r *actions.Run, l clue.AccountLimit) error {
+func forget(r *actions.Run, l model.AccountLimit) error {
 	here := recordOf(l, r.Runner.Latest())
 	return editRecords(filepath.Dir(r.Runner.Options.Audit.Path), func(all records) {
 		all.remove(func(old record) bool { return old.sameCluster(&here) && old.SameAccount(l) && old.Limit != l.Before })
@@ -94,14 +93,14 @@ type StoredLimits struct {
 	here      record
 	all       records
 	// Standing finds these: records that somebody has lifted by hand, and those of earlier releases that belong here.
-	lifted, adopted []clue.AccountLimit
+	lifted, adopted []model.AccountLimit
 }
 
 // ReadLimits returns nil if no limit was set on a cluster from a state directory. unfiled includes the records of
 // earlier releases, under any name.
 func ReadLimits(dir string, s *model.Snapshot, unfiled bool) (*StoredLimits, error) {
 	all, err := recordsIn(dir).Read()
-	stored := &StoredLimits{dir: dir, name: s.Cluster, here: recordOf(clue.AccountLimit{}, s), all: records{}}
+	stored := &StoredLimits{dir: dir, name: s.Cluster, here: recordOf(model.AccountLimit{}, s), all: records{}}
 	for name := range all {
 		for _, r := range all[name] {
 			if r.sameCluster(&stored.here) || (unfiled && r.Servers == nil) {
@@ -117,7 +116,7 @@ func ReadLimits(dir string, s *model.Snapshot, unfiled bool) (*StoredLimits, err
 
 // Standing returns the limits that a server may still have. A record of an earlier release belongs to the cluster on
 // which its account has exactly that limit.
-func (l *StoredLimits) Standing(ctx context.Context, s *ask.Session) (standing []clue.AccountLimit, err error) {
+func (l *StoredLimits) Standing(ctx context.Context, s *ask.Session) (standing []model.AccountLimit, err error) {
 	const settled = 10 * time.Minute // before that, its ALTER USER may still be on the way
 	for _, name := range slices.Sorted(maps.Keys(l.all)) {
 		for _, r := range l.all[name] {

@@ -9,7 +9,6 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/internal/statefile"
@@ -21,11 +20,11 @@ func Source(stateDir string, driver func(address string) (*mysql.Config, error))
 	var disk statefile.Errand // a file cannot be given up on by a context
 	// A record that does not name its servers may be another cluster's for ever, and so is looked up only once.
 	var noneStood atomic.Bool
-	return &source.Of[[]clue.AccountLimit]{
+	return &source.Of[[]model.AccountLimit]{
 		ID: "own-limits", What: "the accounts that galeratop has limited", ForCluster: true,
 		Applies: func(j source.Job) bool { return !j.AllUnreachable() },
 		Every:   5 * time.Second, Timeout: 10 * time.Second,
-		Read: func(ctx context.Context, j source.Job, known *[]clue.AccountLimit) error {
+		Read: func(ctx context.Context, j source.Job, known *[]model.AccountLimit) error {
 			var stored *StoredLimits
 			var err error
 			unfiled := !noneStood.Load()
@@ -57,7 +56,7 @@ func Source(stateDir string, driver func(address string) (*mysql.Config, error))
 			noneStood.Store(standing == nil)
 			return nil
 		},
-		Put: func(j source.Job, known []clue.AccountLimit) {
+		Put: func(j source.Job, known []model.AccountLimit) {
 			for _, n := range j.Nodes {
 				n.Found.Limited = known
 			}

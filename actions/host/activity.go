@@ -10,14 +10,14 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host/container"
-	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
 )
 
 // ReadActivity returns which processes work on a node's data.
-func ReadActivity(ctx context.Context, w Transport, name string, facts Facts) (clue.Activity, error) {
+func ReadActivity(ctx context.Context, w Transport, name string, facts Facts) (model.Activity, error) {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	if c, err := r.container(); err != nil || (c != nil && c.Status != container.Running) {
-		return clue.Activity{}, err
+		return model.Activity{}, err
 	}
 	dir := known(DataDir{Path: cleanPath(facts.DataDir)})
 	if dir.Value.Path == "" {
@@ -25,7 +25,7 @@ func ReadActivity(ctx context.Context, w Transport, name string, facts Facts) (c
 	}
 	list, err := r.processList()
 	if err != nil {
-		return clue.Activity{}, err
+		return model.Activity{}, err
 	}
 	found, servers, _ := r.classify(list, dir)
 	a := transferActivity(list, found.Scripts)
@@ -34,41 +34,41 @@ func ReadActivity(ctx context.Context, w Transport, name string, facts Facts) (c
 		return a, nil
 	}
 	if found.Copier != (Holder{}) {
-		a.Phase, a.PIDs = clue.Copying, pidsOf(list, func(p process) bool { return p.copies })
+		a.Phase, a.PIDs = model.CopyingData, pidsOf(list, func(p process) bool { return p.copies })
 		return a, nil
 	}
 	switch server := r.identifyServer(found, servers, dir); {
 	case !server.Known():
 		return a, errors.New(server.Unknown)
 	case server.Value.Recovering:
-		a.Phase, a.PIDs = clue.Recovering, []string{server.Value.PID}
+		a.Phase, a.PIDs = model.Recovering, []string{server.Value.PID}
 	case server.Value.Running:
-		a.Phase, a.PIDs = clue.Working, []string{server.Value.PID}
+		a.Phase, a.PIDs = model.Working, []string{server.Value.PID}
 	}
 	return a, nil
 }
 
 // transferActivity finds the programs of a joiner. A process also counts what its children did that have ended.
-func transferActivity(list []process, scripts []string) clue.Activity {
-	for _, phase := range []clue.Phase{clue.Preparing, clue.Receiving} {
+func transferActivity(list []process, scripts []string) model.Activity {
+	for _, phase := range []model.Phase{model.Preparing, model.Receiving} {
 		if pids := pidsOf(list, func(p process) bool { return p.phase == phase }); pids != nil && scripts != nil {
 			locks := slices.ContainsFunc(list, func(p process) bool { return p.phase == phase && p.name == "rsync" })
-			return clue.Activity{Phase: phase, PIDs: pids, LocksDonor: locks}
+			return model.Activity{Phase: phase, PIDs: pids, LocksDonor: locks}
 		}
 	}
-	return clue.Activity{}
+	return model.Activity{}
 }
 
-func transferPhase(program string, args []string) clue.Phase {
+func transferPhase(program string, args []string) model.Phase {
 	has := func(option string) bool { return slices.Contains(args, option) }
 	switch program {
 	case "rsync", "mbstream", "xbstream":
 		if has("--daemon") || (program != "rsync" && has("-x")) {
-			return clue.Receiving
+			return model.Receiving
 		}
 	case "mariabackup", "mariadb-backup", "xtrabackup":
 		if has("--prepare") || has("--move-back") {
-			return clue.Preparing
+			return model.Preparing
 		}
 	}
 	return ""
@@ -84,7 +84,7 @@ func pidsOf(list []process, wanted func(process) bool) (pids []string) {
 }
 
 // ReadIO sums what processes have read and written. All but the first may have ended.
-func ReadIO(ctx context.Context, w Transport, name string, pids []string) (sum clue.IO, err error) {
+func ReadIO(ctx context.Context, w Transport, name string, pids []string) (sum model.IO, err error) {
 	for i, pid := range pids {
 		out, err := w.Run(ctx, name, reading("cat", "/proc/"+pid+"/io"))
 		if i > 0 && kindOf(err) == Failed {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // failure holds the details of a failed command.

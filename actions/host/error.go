@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/internal/server/sudoers"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // Kind is what went wrong with a command.

@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/internal/around/tunnel"
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // A login may print a banner, a greeting and a farewell, and may speak any language. So a command over ssh runs in a

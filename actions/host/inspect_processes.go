@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -70,7 +69,7 @@ type process struct {
 	copies    bool   // that holder is a copy of the data, and has no lock
 	frozen    bool
 	recovers  bool
-	phase     clue.Phase // of a program that receives or prepares an SST
+	phase     model.Phase // of a program that receives or prepares an SST
 }
 
 // parseProcesses parses the process table, skipping zombies. whole is false without PID 1, which means other users'

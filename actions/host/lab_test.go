@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // labService, as first argument, makes the test binary stand in for systemctl.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // libraryMark matches the wsrep_provider_version string inside the Galera library. The package version will not do,

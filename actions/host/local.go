@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/around/member"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // isLocalHost reports whether name is this machine's name or resolves to one of its addresses.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/galeratop/galeratop/actions/host/container"
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // StepResult is an executed command with its output.

@@ -17,7 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // Command is what to run on a host.

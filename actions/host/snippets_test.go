@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 func TestMyPrintDefaultsReadsBackOptionFileSnippets(t *testing.T) {

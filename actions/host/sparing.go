@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // sudo writes three lines to the journal for each command, which adds up when cron runs a check every minute.

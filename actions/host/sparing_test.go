@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 func TestOnlyAMonitorReusesAnAnswerAndNotForLong(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/model"
 )
 
 // noHistory is the UUID of a node that has no history, or does not know its own.
@@ -94,7 +94,7 @@ type Disk struct {
 }
 
 // Full reports whether the disk has too little room for a server to start, or to serve a joiner.
-func (d Disk) Full() bool { return clue.NoRoom(d.Free, d.Size) }
+func (d Disk) Full() bool { return model.NoRoom(d.Free, d.Size) }
 
 // ParseDF reads the output of df -Pk for one directory.
 func ParseDF(text string) (Disk, error) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Unit describes what the service manager passes to the server.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // Version is the server that is installed on a host, which its next start runs.

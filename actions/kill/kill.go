@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Kind says whether a thread's query or its connection is killed.
@@ -46,7 +46,7 @@ type killSubject struct {
 	targets []*killTarget
 	// guarded is true unless a person has chosen the KILL for each thread. Package sweep then decides how it is ended.
 	guarded bool
-	rule    *terms.Filter // of the watch that has found the thread, or nil
+	rule    *threadfilter.Filter // of the watch that has found the thread, or nil
 
 	// Filled in by the run.
 	run      *actions.Run

@@ -9,12 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
-	"github.com/go-sql-driver/mysql"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // The subtests share one cluster, and each leaves it healthy.

@@ -8,14 +8,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/clue/job"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Plan returns the plan to kill threads that a person has picked one by one.
@@ -91,8 +89,8 @@ type killPlanner struct {
 	added       map[threads.ThreadKey]bool
 	byID        map[*model.Node]map[uint64]*model.Process
 	nodes       []*model.Node // those with a target, in order of appearance
-	calls       map[*model.Node]*culprit.Calls
-	call        culprit.Sign // of any target
+	calls       map[*model.Node]*overload.Calls
+	call        overload.Sign // of any target
 	endsBackup  bool
 	count       int
 	committing  int   // of those, that no KILL stops
@@ -110,7 +108,7 @@ func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSub
 	}
 	return &killPlanner{
 		snapshot: s, plan: p, subject: subject, added: make(map[threads.ThreadKey]bool),
-		byID: make(map[*model.Node]map[uint64]*model.Process), calls: make(map[*model.Node]*culprit.Calls),
+		byID: make(map[*model.Node]map[uint64]*model.Process), calls: make(map[*model.Node]*overload.Calls),
 	}
 }
 
@@ -156,10 +154,10 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		return
 	}
 	if k.calls[n] == nil {
-		k.calls[n] = culprit.CallsOn(n)
+		k.calls[n] = overload.CallsOn(n)
 	}
 	sign := k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row))
-	if t.Guarded && sign != culprit.NoSign {
+	if t.Guarded && sign != overload.NoSign {
 		k.exclude(target, actions.NewRefusal(sweep.CodeInCall, "it may run inside a stored procedure"))
 		return
 	}
@@ -169,7 +167,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 	k.call = cmp.Or(k.call, sign)
 	k.count++
 	k.endsBackup = k.endsBackup || (t.Row != nil && isOfBackup(n, t.Row))
-	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.Row)) {
+	if threads.CommitBegun(cmp.Or(k.rows(n)[t.key.Thread], t.Row)) {
 		k.committing++
 	} else {
 		k.addCost(t, n)
@@ -313,5 +311,5 @@ func span(d time.Duration) string {
 }
 
 func isOfBackup(n *model.Node, p *model.Process) bool {
-	return job.Of(n.Sample, p) != nil || (threads.HeldGlobally(n) && job.OfServerLock(n.Sample, p) != nil)
+	return threads.BackupOf(n.Sample, p) != nil || (threads.HeldGlobally(n) && threads.BackupOfServerLock(n.Sample, p) != nil)
 }

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
@@ -319,11 +319,11 @@ func TestTheFirstLineOfAPlanNamesTheDangerOfItsKill(t *testing.T) {
 	for name, c := range map[string]struct {
 		query   string
 		release model.Release
-		call    culprit.Sign
+		call    overload.Sign
 	}{
-		"inside a CALL":     {"SELECT 1 FROM t WHERE a = NAME_CONST('a',1)", 101119, culprit.SignVariable},
-		"an ordered KILL":   {"SELECT 1", 101104, culprit.NoSign},
-		"a plain statement": {"SELECT 1", 101119, culprit.NoSign},
+		"inside a CALL":     {"SELECT 1 FROM t WHERE a = NAME_CONST('a',1)", 101119, overload.SignVariable},
+		"an ordered KILL":   {"SELECT 1", 101104, overload.NoSign},
+		"a plain statement": {"SELECT 1", 101119, overload.NoSign},
 	} {
 		for _, kind := range []Kind{Query, Connection} {
 			w := actiontest.Group(model.FlavourMariaDB)

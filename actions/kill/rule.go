@@ -11,8 +11,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Rule selects threads to kill without confirmation: those that have been in one statement long enough and match all
@@ -21,9 +21,9 @@ type Rule struct {
 	Kind   Kind
 	After  time.Duration
 	Text   string // as typed, in one line
-	terms  *terms.Filter
-	whole  *terms.Filter // the terms and the duration
-	prefix string        // Text up to the terms
+	terms  *threadfilter.Filter
+	whole  *threadfilter.Filter // the terms and the duration
+	prefix string               // Text up to the terms
 }
 
 // The bounds of a rule's duration.
@@ -53,15 +53,15 @@ func ParseRule(text string) (*Rule, error) {
 		return nil, p.errorAt(len(p.text), "expected terms, as in user:report")
 	}
 	var err error
-	if r.terms, err = terms.Parse(typed); err != nil {
-		if bad, ok := errors.AsType[*terms.Error](err); ok {
+	if r.terms, err = threadfilter.Parse(typed); err != nil {
+		if bad, ok := errors.AsType[*threadfilter.Error](err); ok {
 			return nil, fmt.Errorf("character %d: %s", p.character(p.at)+bad.Column-1, bad.What)
 		}
 		return nil, err
 	}
 	r.prefix = strings.Join(strings.Fields(p.text[:p.at]), " ")
 	r.Text = r.prefix + " " + typed
-	r.whole, err = terms.Parse("time>=" + r.After.String() + " " + typed)
+	r.whole, err = threadfilter.Parse("time>=" + r.After.String() + " " + typed)
 	return r, err
 }
 

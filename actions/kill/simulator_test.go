@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // startSleeper starts a client whose statement takes a minute, and delivers its error.

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {

@@ -7,15 +7,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Watch applies a rule to successive snapshots. It starts as a preview, which only counts what it would kill, until it
@@ -68,7 +67,7 @@ func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
 	gap := s.At.Sub(w.at) > maxSampleAge(s)
 	w.at, w.Spared = s.At, 0
 	now := make(map[threads.ThreadKey]*model.Process)
-	calls := make(map[*model.Node]*culprit.Calls)
+	calls := make(map[*model.Node]*overload.Calls)
 	var due []threads.Thread
 	threads := threads.Threads(s)
 	for i := range threads {
@@ -76,8 +75,8 @@ func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
 		if t.Node.Age > maxSampleAge(s) || !w.Rule.matchesAsRead(t) {
 			continue
 		}
-		calls[t.Node] = cmp.Or(calls[t.Node], culprit.CallsOn(t.Node))
-		if calls[t.Node].Sign(t.Process) != culprit.NoSign { // only a person may choose that kill
+		calls[t.Node] = cmp.Or(calls[t.Node], overload.CallsOn(t.Node))
+		if calls[t.Node].Sign(t.Process) != overload.NoSign { // only a person may choose that kill
 			continue
 		}
 		if !w.Rule.terms.Certain(t) {
@@ -182,10 +181,10 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 			"Nothing is killed while the screen is frozen, or without fresh data.",
 		Undo: "W and then d disarms the rule, and so does closing this console. Its kills cannot be undone.",
 	}
-	risk.Add(p, sweep.Dangers(lookup.Where(s.Nodes, (*model.Node).Up), culprit.NoSign, false)...)
+	risk.Add(p, sweep.Dangers(model.NodesWhere(s.Nodes, (*model.Node).Up), overload.NoSign, false)...)
 	risk.Add(p, "This console kills every match without asking.")
 	if w.Rule.Kind == Query {
-		risk.Add(p, sweep.EndingOn(lookup.Where(s.Nodes, (*model.Node).Up)))
+		risk.Add(p, sweep.EndingOn(model.NodesWhere(s.Nodes, (*model.Node).Up)))
 	}
 	risk.AddUnknown(p, "The rule may match more than the preview has shown.")
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL for each thread that matches the rule"}}

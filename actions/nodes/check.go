@@ -10,9 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Check is one precondition of an action on a node.
@@ -52,7 +51,7 @@ func StateText(n *model.Node) string {
 
 // Others returns the other nodes that satisfy ok.
 func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
-	return lookup.Where(c.Nodes, func(n *model.Node) bool { return n.ID != c.node.ID && !n.Defunct() && ok(n) })
+	return model.NodesWhere(c.Nodes, func(n *model.Node) bool { return n.ID != c.node.ID && !n.Defunct() && ok(n) })
 }
 
 // Primary returns the node's Primary Component, or nil.
@@ -66,7 +65,7 @@ func (c *Case) Primary() *model.Component {
 }
 
 // Primaries returns all Primary Components.
-func (c *Case) Primaries() []*model.Component { return lookup.Primaries(c.Snapshot) }
+func (c *Case) Primaries() []*model.Component { return model.Primaries(c.Snapshot) }
 
 // OnePrimary requires exactly one Primary Component.
 func OnePrimary(c *Case) actions.Check {
@@ -87,7 +86,7 @@ func OnePrimary(c *Case) actions.Check {
 }
 
 // JoinNames lists the names of the nodes with these IDs.
-func (c *Case) JoinNames(ids []string) string { return humanize.And(lookup.NamesOf(c.Snapshot, ids)) }
+func (c *Case) JoinNames(ids []string) string { return humanize.And(model.NamesOf(c.Snapshot, ids)) }
 
 // Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {

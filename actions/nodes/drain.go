@@ -10,12 +10,12 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/judge/effect"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // drainRows send clients away from a node and let them back. Their statements follow the steps at the balancers, or precede

@@ -8,13 +8,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/leaving"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 var evsEvict = setting{option: "evs.evict"}
@@ -25,7 +23,7 @@ const memberUUID = "{gcomm uuid}"
 // evictRows evict a member and clear the eviction list.
 var evictRows = []*nodeRow{
 	{
-		id: clue.Evict, name: "Evict", title: "Evict {node} from the cluster",
+		id: model.Evict, name: "Evict", title: "Evict {node} from the cluster",
 		does:  effect.Expels,
 		about: "removes a hung or flapping node until it is restarted", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: unaware}},
@@ -51,14 +49,14 @@ var evictRows = []*nodeRow{
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 			if len(left) > 0 {
-				return actions.Verifying, leaving.StillMember(c.node.Name, lookup.Names(left))
+				return actions.Verifying, leaving.StillMember(c.node.Name, model.Names(left))
 			}
 			return actions.Done, "No member lists " + c.node.Name + " any more."
 		},
 		verifyTimeout: 30 * time.Second, rereadAll: true,
 	},
 	{
-		id: clue.Unevict, name: "Forget evictions", title: "Have {node} and the other members forget all evictions",
+		id: model.Unevict, name: "Forget evictions", title: "Have {node} and the other members forget all evictions",
 		does:  effect.Adjusts,
 		about: "lets evicted servers back in under their old IDs", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: mayListEvictions}},
@@ -123,7 +121,7 @@ func silentOrDelayed(c *Case) actions.Check {
 
 // keepsStalling reports whether the diagnosis advises the eviction. One snapshot of such a member proves nothing.
 func keepsStalling(c *Case) bool {
-	advises := func(f model.Finding) bool { return f.Action == clue.Evict && f.Nodes[0] == c.node.ID }
+	advises := func(f model.Finding) bool { return f.Action == model.Evict && f.Nodes[0] == c.node.ID }
 	return slices.ContainsFunc(c.Findings, advises)
 }
 
@@ -178,12 +176,12 @@ func healthyAgent(c *Case) actions.Check {
 
 // evictors returns the nodes with a non-empty eviction list, which must be cleared on each (seen on Galera 26.4).
 func evictors(c *Case) []*model.Node {
-	return lookup.Where(c.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSEvictList != "" })
+	return model.NodesWhere(c.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSEvictList != "" })
 }
 
 // mayListEvictions includes the members whose last sample may be older than the eviction.
 func mayListEvictions(c *Case) []*model.Node {
-	return lookup.Where(c.Nodes, func(n *model.Node) bool {
+	return model.NodesWhere(c.Nodes, func(n *model.Node) bool {
 		hasList, isMember := n.Status().EVSEvictList != "", n.Status().InPrimary() && judge.IsMember(n)
 		return n.Up() && (hasList || isMember)
 	})

@@ -3,7 +3,7 @@ package nodes
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 func TestEveryActionDeclaresWhatItDoesAndEveryGuardIsAccountedFor(t *testing.T) {

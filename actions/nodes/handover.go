@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/gtid"
 )
 
 // LinkEffects describes how stopping a server affects replication from and to it, and which servers could take over.

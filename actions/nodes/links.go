@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/diagnosis/replication"
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/replication"
+	"github.com/galeratop/galeratop/model/gtid"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // endRows remove a server's replication links for good, after a failover or a migration.

@@ -4,18 +4,17 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge/effect"
+	"github.com/galeratop/galeratop/model/stall"
 )
 
 // lockRows have the server name the holder of a metadata lock.
 var lockRows = []*nodeRow{{
-	id: clue.ListLocks, name: "List locks", title: "Load the plugin metadata_lock_info on {node}",
+	id: model.ListLocks, name: "List locks", title: "Load the plugin metadata_lock_info on {node}",
 	about: "has the server name who holds a metadata lock", level: actions.LevelYes,
 	does: effect.Adjusts, flavours: []model.Flavour{model.FlavourMariaDB},
-	statements: []statementSpec{{isCommand: true, script: func(*Case) []string { return clue.ListLocksSQL }}},
+	statements: []statementSpec{{isCommand: true, script: func(*Case) []string { return model.ListLocksSQL }}},
 	checks:     []Check{Answers, lacksLockList, noServerLock, hasRoom},
 	effects: func(c *Case) []string {
 		return []string{

@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestWhatAmountsToAStopOrABootstrapIsRefusedBesideAManager(t *testing.T) {

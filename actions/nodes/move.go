@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/gtid"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // moveRows point a replica at another source. When only host and port change, MariaDB and MySQL keep the link's

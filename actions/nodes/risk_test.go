@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 func TestEveryActionThatCanHurtHasARisk(t *testing.T) {

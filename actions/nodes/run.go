@@ -6,9 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 const notRun = "The step was not run."

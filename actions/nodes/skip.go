@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/diagnosis/replication"
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/replication"
+	"github.com/galeratop/galeratop/model/gtid"
+	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // skipRows skip a transaction that cannot be applied.

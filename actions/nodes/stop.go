@@ -9,11 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 const shutdown = "SHUTDOWN"
@@ -87,7 +86,7 @@ func QuorumAfterStop(c *Case) actions.Check {
 // relaysNothing returns a refusal if other members may hear each other only through the node, or else nil.
 func relaysNothing(c *Case, q *model.Quorum, text string) *actions.Check {
 	if pairs := q.RelaysFor(c.node.ID); pairs != nil {
-		names := humanize.And(lookup.MemberNames(c.Snapshot, pairs[0][:]...))
+		names := humanize.And(model.MemberNames(c.Snapshot, pairs[0][:]...))
 		found := "the link between " + names + " is down: without " + c.node.Name + " they would not hear each other"
 		return new(actions.Require(false, text, found).RefusedAs("relays"))
 	}
@@ -176,7 +175,7 @@ func verifyStopped(c *Case) (actions.Stage, string) {
 	case len(rest) == 0:
 		return actions.Verifying, c.node.Name + " is gone, but no other node has been seen Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, leaving.StillMember(c.node.Name, lookup.Names(holding))
+		return actions.Verifying, leaving.StillMember(c.node.Name, model.Names(holding))
 	}
-	return actions.Done, leaving.Stopped(c.node.Name+" is stopped.", lookup.Names(rest))
+	return actions.Done, leaving.Stopped(c.node.Name+" is stopped.", model.Names(rest))
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/mark"
 )
 

@@ -8,30 +8,29 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // traceRows show the errors that clients get.
 var traceRows = []*nodeRow{{
-	id: plugin.Action, name: "Trace errors", title: "Trace the errors that clients get on {node}",
+	id: dialect.TraceAction, name: "Trace errors", title: "Trace the errors that clients get on {node}",
 	about: "logs each failed statement for 3 s, with its account", level: actions.LevelYes,
 	does: effect.Adjusts, flavours: []model.Flavour{model.FlavourMariaDB},
 	statements: []statementSpec{{
-		isCommand: true, script: func(*Case) []string { return slices.Concat(plugin.On, plugin.Off[2:]) },
+		isCommand: true, script: func(*Case) []string { return slices.Concat(dialect.TraceOn, dialect.TraceOff[2:]) },
 	}},
 	checks: []Check{Answers, notLogging, hasRoom, NotDonor},
 	effects: func(c *Case) []string {
 		return []string{
-			"For 3 s, each statement that fails is written to " + plugin.Path(c.node) + ", with its values.",
+			"For 3 s, each statement that fails is written to " + dialect.TracePath(c.node) + ", with its values.",
 			"That file is read on the host and removed. Nothing is replicated.",
 		}
 	},
-	unknowns: []string{"The trace may miss clients, since " + plugin.Blind + "."},
+	unknowns: []string{"The trace may miss clients, since " + dialect.TraceBlind + "."},
 	verify:   "The plugin must log no more, and its file must be gone.",
 	undo:     "The trace ends by itself.",
 	run:      trace,
@@ -39,8 +38,8 @@ var traceRows = []*nodeRow{{
 
 func notLogging(c *Case) actions.Check {
 	const text = "nobody else uses sql_errlog there"
-	if plugin.Active(c.node) {
-		found := c.node.Name + " logs SQL errors already, to " + plugin.Path(c.node)
+	if dialect.TraceActive(c.node) {
+		found := c.node.Name + " logs SQL errors already, to " + dialect.TracePath(c.node)
 		return actions.Require(false, text, found).RefusedAs(codeLogging)
 	}
 	return actions.Require(true, text, "it is not active")
@@ -66,16 +65,16 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 	file := sqlerrors.Next(ctx, hosts, c.node)
 	kept, why := prepareTrace(ctx, hosts, file)
 	if why != "" {
-		inOneLine := strings.NewReplacer("\n  ", " ", "\n", " ").Replace(plugin.ByHand(c.node))
+		inOneLine := strings.NewReplacer("\n  ", " ", "\n", " ").Replace(dialect.TraceByHand(c.node))
 		text := humanize.Join(notRun, why) + " Or " + inOneLine
 		return actions.Outcome{Stage: actions.Stopped, Code: codeNoTraceFile, Text: text}
 	}
-	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
-	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
+	on := l.Script(ctx, actions.StatementTimeout, dialect.TraceOn)
+	if installed := len(on.Ran) == len(dialect.TraceOn); on.Stage == actions.Wrong && !installed {
 		on.Text = humanize.Join(on.Text, "If a privilege is missing, galeratop doctor prints the grant.")
 		return on // if the plugin is there, it is somebody else's
 	}
-	var found *clue.Errors
+	var found *model.ClientErrors
 	out := on
 	if on.Stage != actions.Wrong {
 		var err error
@@ -84,7 +83,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 				model.Printable(err.Error(), 200))
 		}
 	}
-	out.Ran = slices.Concat(on.Ran, plugin.Off)
+	out.Ran = slices.Concat(on.Ran, dialect.TraceOff)
 	if found != nil {
 		hosts.Traces.Put(c.node.ID, found)
 		out.Stage, out.Text = actions.Done, traced(found)
@@ -134,13 +133,13 @@ func endTrace(ctx context.Context, r *actions.Run, n *model.Node, file sqlerrors
 	if err != nil {
 		return err.Error()
 	}
-	if off := l.Script(ctx, actions.ApplyTimeout, plugin.Off); off.Stage == actions.Wrong {
+	if off := l.Script(ctx, actions.ApplyTimeout, dialect.TraceOff); off.Stage == actions.Wrong {
 		return off.Text
 	}
 	switch now, err := r.Reread(ctx, n); {
 	case err != nil:
 		return err.Error()
-	case plugin.Active(now):
+	case dialect.TraceActive(now):
 		return "the plugin still logs"
 	case keepFile:
 		return ""
@@ -152,10 +151,10 @@ func endTrace(ctx context.Context, r *actions.Run, n *model.Node, file sqlerrors
 }
 
 // traced quotes nothing: it goes to the audit log.
-func traced(found *clue.Errors) string {
+func traced(found *model.ClientErrors) string {
 	span := humanize.Span(found.Span)
 	if len(found.List) == 0 {
-		return humanize.Join("The trace saw no error in "+span, plugin.Blind)
+		return humanize.Join("The trace saw no error in "+span, dialect.TraceBlind)
 	}
 	return "The trace saw " + humanize.Count(found.Total(), "error") + " in " + span + ", which the finding quotes."
 }
@@ -164,7 +163,7 @@ func traced(found *clue.Errors) string {
 func TraceLeft(history *actions.History, n *model.Node, now time.Time) (left bool) {
 	const longest = 15 * time.Second // between two entries of a trace that goes on
 	for _, r := range history.Runs {
-		traced := r.Action == plugin.Action && r.Stage != actions.Stopped.String()
+		traced := r.Action == dialect.TraceAction && r.Stage != actions.Stopped.String()
 		if traced && len(r.Steps) > 0 && r.Steps[0].RanOn(n.Name, n.Address) {
 			left = r.Stage != actions.Done.String() && now.Sub(r.Last) > longest
 		}

@@ -5,10 +5,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // donorLacks checks the member that would serve. Galera's choice can change by the time of the start, so a lack is
@@ -55,7 +54,7 @@ func (c *analysis) donorLacks() []lack {
 // isUnambiguous reports whether a name in wsrep_sst_donor can mean only one node. Galera matches it as a prefix.
 func (c *analysis) isUnambiguous(name string) bool {
 	matches := func(n *model.Node) bool { return strings.HasPrefix(n.OwnName(), name) }
-	return len(lookup.Where(c.Snapshot.Nodes, matches)) <= 1
+	return len(model.NodesWhere(c.Snapshot.Nodes, matches)) <= 1
 }
 
 func (c *analysis) suggestDonor(name string) string {

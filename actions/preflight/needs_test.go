@@ -10,9 +10,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 var needsNoon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/internal/reason"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // CertificateFiles returns the files with the certificate and the authorities of the next start; "" without TLS.

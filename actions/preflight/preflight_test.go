@@ -7,9 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight/trial"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/reasontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 const (

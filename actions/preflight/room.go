@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"github.com/galeratop/galeratop/actions/internal/reason"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // checkSST fills in the verdict for an SST, checking that it fits on disk.

@@ -10,10 +10,9 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // rules are tried in order: danger first, then in startup order (options, provider, bootstrap, join). A rule returns
@@ -229,7 +228,7 @@ func (c *analysis) primaries() []*model.Component {
 		return nil
 	}
 	alone := func(p *model.Component) bool { return len(p.Nodes) == 1 && p.Nodes[0] == c.Self }
-	return slices.DeleteFunc(lookup.Primaries(c.Snapshot), alone)
+	return slices.DeleteFunc(model.Primaries(c.Snapshot), alone)
 }
 
 func split(c *analysis) *Verdict {

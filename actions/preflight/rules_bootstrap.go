@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions/internal/reason"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 const (

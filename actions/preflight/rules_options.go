@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/preflight/trial"
-	"github.com/galeratop/galeratop/diagnosis/configuration"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // withOwnFaults replaces a verdict if the node's own options or files end the start before that, or may do so. Danger

@@ -9,10 +9,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // Verdict is what a start would do, and how that is known.
@@ -148,7 +147,7 @@ func (c *analysis) members() []*model.Node {
 	if c.Snapshot == nil {
 		return nil
 	}
-	return lookup.Where(c.Snapshot.Nodes, func(n *model.Node) bool {
+	return model.NodesWhere(c.Snapshot.Nodes, func(n *model.Node) bool {
 		st := n.Status()
 		return n.ID != c.Self && n.Up() && st.Galera() &&
 			!strings.EqualFold(st.ClusterStatus, model.Disconnected) && st.State() != model.StateInconsistent
@@ -193,7 +192,7 @@ func addresses(peers []Peer) string {
 	return strings.Join(names, ", ")
 }
 
-func names(nodes []*model.Node) string { return strings.Join(lookup.Names(nodes), ", ") }
+func names(nodes []*model.Node) string { return strings.Join(model.Names(nodes), ", ") }
 
 // alive names the members known to be alive, or returns "".
 func (c *analysis) alive() string {
@@ -323,6 +322,6 @@ func (c *analysis) joiner() (j galera.Joiner, missing string) {
 		j, missing = galera.Joiner{UUID: at.UUID, Seqno: model.N(at.Seqno), Blank: blank}, why
 	}
 	j.Node, j.Method, j.Donors, j.Size = c.Self, c.option("wsrep_sst_method"), c.option("wsrep_sst_donor"), c.Size
-	j.Segment = lookup.StartSegment(c.values)
+	j.Segment = model.StartSegment(c.values)
 	return j, missing
 }

@@ -12,12 +12,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/overload"
 )
 
 // job keeps a rule in all ProxySQLs, and removes it when the brake acts or the run ends.
@@ -37,7 +36,7 @@ type job struct {
 // Status is how the rule of a plan does.
 type Status struct {
 	*Offer
-	Rule clue.QueryRule
+	Rule model.QueryRule
 	// InPart is true if not every ProxySQL has the rule.
 	InPart bool
 	// Lingers is true if most copies still run some time after the rule, and a single kill would help.
@@ -60,7 +59,7 @@ func (o *Offer) newJob(form Form) *job {
 	j := &job{Job: sweep.Job{Survey: o.Survey, Lasts: lasts, BrakesBelow: o.UsualBrake()}, offer: o, form: form}
 	// The commits of the transactions that are rolled back are meant to go. If next to none are left, those were all the
 	// work of the application.
-	if form == RollBack && o.Call == culprit.NoSign {
+	if form == RollBack && o.Call == overload.NoSign {
 		j.BrakesBelow = 0.1
 	}
 	j.status.Store(&Status{Offer: o})
@@ -69,7 +68,7 @@ func (o *Offer) newJob(form Form) *job {
 
 // rule returns what somebody adds at a time, to a ProxySQL whose clients usually wait so long.
 func (j *job) rule(by string, at time.Time, wait time.Duration) balancer.Rule {
-	rule := balancer.Rule{QueryRule: clue.QueryRule{
+	rule := balancer.Rule{QueryRule: model.QueryRule{
 		By: by, Until: at.Add(j.Lasts).Truncate(time.Second), User: j.offer.user, Diverts: j.form == Divert,
 	}}
 	if rule.Diverts && wait > balancer.ShortWait {

@@ -14,10 +14,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/sweep"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Form is what a rule does to the statement.
@@ -144,13 +144,13 @@ func (o *Offer) sentAs(sessions []balancer.Session) (form string, proxied bool) 
 	type sent struct{ user, form string }
 	ports := map[string]bool{}
 	for _, client := range o.Clients {
-		ports[culprit.Port(client)] = true
+		ports[overload.Port(client)] = true
 	}
 	var forms sqltext.Forms
 	var most sent
 	counts, prepared, waited := map[sent]int{}, map[sent]int{}, map[sent]int{}
 	for _, s := range sessions {
-		own := sent{s.User, o.formOf(s, forms.Of(s.Statement), ports[culprit.Port(s.SeenAs)])}
+		own := sent{s.User, o.formOf(s, forms.Of(s.Statement), ports[overload.Port(s.SeenAs)])}
 		if own.form == "" || s.SeenAs == "" {
 			continue
 		}
@@ -183,11 +183,11 @@ func (o *Offer) formOf(s balancer.Session, own string, hasCopy bool) string {
 	switch {
 	case s.Statement == "":
 		return ""
-	case hasCopy && culprit.IsCall(s.Statement):
+	case hasCopy && overload.IsCall(s.Statement):
 		return own
 	case o.Filter != nil && hasCopy:
 		return o.Filter.String()
-	case o.Table != "" && culprit.Table(own) == o.Table, strings.HasPrefix(o.Form, start):
+	case o.Table != "" && overload.Table(own) == o.Table, strings.HasPrefix(o.Form, start):
 		return o.Form
 	}
 	return ""
@@ -198,7 +198,7 @@ func (o *Offer) matching(all []balancer.Digest, form string) (found []balancer.D
 	const mostRules = 200
 	const cutSlack = 64 // bytes at the end of a cut text, which may differ
 	var forms sqltext.Forms
-	wanted, onTable := skeleton(form), o.Table != "" && !culprit.IsCall(form)
+	wanted, onTable := skeleton(form), o.Table != "" && !overload.IsCall(form)
 	for _, d := range all {
 		own := forms.Of(d.Text)
 		shape := skeleton(own)
@@ -207,7 +207,7 @@ func (o *Offer) matching(all []balancer.Digest, form string) (found []balancer.D
 		case d.Cut: // also before the table is named
 			matches = len(shape) > 2*cutSlack && strings.HasPrefix(wanted, shape[:len(shape)-cutSlack])
 		case onTable:
-			matches = culprit.Table(own) == o.Table && d.Quickest >= sweep.LeastSlow
+			matches = overload.Table(own) == o.Table && d.Quickest >= sweep.LeastSlow
 		}
 		known := slices.ContainsFunc(found, func(other balancer.Digest) bool { return other.ID == d.ID })
 		if matches && !known && len(found) < mostRules {

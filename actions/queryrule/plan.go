@@ -10,7 +10,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/risk"
@@ -32,9 +31,9 @@ const lasts = 30 * time.Minute
 func init() {
 	actions.Register(
 		&actions.Action{
-			ID: clue.RefuseStatement, Independent: true, Concurrent: true, Replan: sweep.Unchanged, Execute: execute,
+			ID: model.RefuseStatement, Independent: true, Concurrent: true, Replan: sweep.Unchanged, Execute: execute,
 		},
-		&actions.Action{ID: clue.RemoveQueryRule, Independent: true, Replan: replanRemoval, Execute: executeRemoval},
+		&actions.Action{ID: model.RemoveQueryRule, Independent: true, Replan: replanRemoval, Execute: executeRemoval},
 	)
 }
 
@@ -96,7 +95,7 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 	for i, one := range o.Instances {
 		names[i] = one.Name
 	}
-	p.Action, p.Subject, p.Word = clue.RefuseStatement, j, p.Cluster
+	p.Action, p.Subject, p.Word = model.RefuseStatement, j, p.Cluster
 	p.Title = "Roll back each transaction of " + mark.User(o.user) + " that sends this, in " + humanize.Some(names)
 	statements := "INSERT INTO mysql_query_rules for " + humanize.Count(len(o.Digests), "digest") +
 		"; LOAD MYSQL QUERY RULES TO RUNTIME"

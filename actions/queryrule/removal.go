@@ -8,7 +8,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/sweep"
@@ -18,9 +17,9 @@ import (
 
 // PlanRemoval returns the plan to remove a query rule from each ProxySQL that has it. For the zero rule, it only
 // puts back the edits that an interrupted removal has left aside.
-func PlanRemoval(s *model.Snapshot, session actions.Session, rule clue.QueryRule) *actions.Plan {
+func PlanRemoval(s *model.Snapshot, session actions.Session, rule model.QueryRule) *actions.Plan {
 	p := sweep.BlankPlan(s, session, "")
-	p.Action, p.Subject, p.Level = clue.RemoveQueryRule, removal{rule}, session.Raise(actions.LevelYes)
+	p.Action, p.Subject, p.Level = model.RemoveQueryRule, removal{rule}, session.Raise(actions.LevelYes)
 	p.Title = "Remove the query rule of " + mark.User(rule.By)
 	text := "DELETE FROM mysql_query_rules for that rule; LOAD MYSQL QUERY RULES TO RUNTIME"
 	if rule.Wait > 0 {
@@ -57,7 +56,7 @@ func replanRemoval(s *model.Snapshot, session actions.Session, p *actions.Plan, 
 }
 
 // removal is the subject of a plan that removes the rule of another run.
-type removal struct{ rule clue.QueryRule }
+type removal struct{ rule model.QueryRule }
 
 func executeRemoval(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	rule, name := r.Plan.Subject.(removal).rule, r.Plan.Steps[step].Name
@@ -84,7 +83,7 @@ func executeRemoval(ctx context.Context, r *actions.Run, step int) actions.Outco
 }
 
 // remove tries again if the admin connection is lost on the way. Each try goes on from where the last has ended.
-func remove(ctx context.Context, p balancer.Proxy, rule clue.QueryRule) (err error) {
+func remove(ctx context.Context, p balancer.Proxy, rule model.QueryRule) (err error) {
 	const tries = 3
 	for range tries {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proxyTimeout)

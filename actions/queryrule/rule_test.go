@@ -9,10 +9,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 const search = "SELECT v FROM t WHERE id = 1"
@@ -182,14 +181,14 @@ func (p *fakeProxy) AddRule(context.Context, balancer.Rule) error {
 	return p.down
 }
 
-func (p *fakeProxy) RemoveRule(context.Context, clue.QueryRule) error {
+func (p *fakeProxy) RemoveRule(context.Context, model.QueryRule) error {
 	if p.down == nil {
 		p.has, p.shortWaits = false, false
 	}
 	return p.down
 }
 
-func (p *fakeProxy) Hits(context.Context, clue.QueryRule) (model.Num, error) {
+func (p *fakeProxy) Hits(context.Context, model.QueryRule) (model.Num, error) {
 	return model.Num{V: 5, Known: p.has}, p.down
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // planner turns what a family of situations wants into a guarded step. The families do not see the evidence or the

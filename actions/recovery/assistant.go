@@ -18,11 +18,10 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Assistant is the steps.Guide of a recovery. It keeps the host readings and the operator's choices, and takes the
@@ -91,7 +90,7 @@ func (a *Assistant) evidence() *Evidence {
 	a.vote.update(e)
 	e.vote = a.vote
 	a.progress = withProgress(a.progress, e)
-	e.Choices.Losers, e.progress, e.garbds = lookup.GivenUp(s), a.progress, a.garbds
+	e.Choices.Losers, e.progress, e.garbds = model.GivenUpIDs(s), a.progress, a.garbds
 	return e
 }
 
@@ -251,7 +250,7 @@ func (a *Assistant) dependencies(m *steps.Move) []*model.Node {
 		return nil
 	}
 	needed := func(n *model.Node) bool { return !n.Up() || m.Order != nil && n.ID == m.Order.Node }
-	return actions.WithDonors(s, lookup.Where(s.Nodes, needed))
+	return actions.WithDonors(s, model.NodesWhere(s.Nodes, needed))
 }
 
 // Ended records the result of a run and the host readings taken during it. Unless the run succeeded, the reading of its

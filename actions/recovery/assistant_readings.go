@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -23,7 +22,7 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 	if s == nil {
 		return
 	}
-	nodes := lookup.Where(s.Nodes, func(n *model.Node) bool { return slices.Contains(q.Nodes, n.ID) })
+	nodes := model.NodesWhere(s.Nodes, func(n *model.Node) bool { return slices.Contains(q.Nodes, n.ID) })
 	if q.Need != steps.NeedPosition {
 		a.readHosts(ctx, actions.WithDonors(s, nodes))
 		return
@@ -68,14 +67,14 @@ func isDue(s *model.Snapshot, n *model.Node, r *actions.Reading, age time.Durati
 		return age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r)
 	}
 	busy := len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
-	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(lookup.Primaries(s)) == 0
+	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(model.Primaries(s)) == 0
 	expiresSoon := age > readingTTL/2 && age < readingTTL
 	return expiresSoon || (age > strayPollInterval && (busy || mayMeetOthers))
 }
 
 // closesASide reports whether the next step sends the clients of a side away. It must not wait for a host.
 func (a *Assistant) closesASide(s *model.Snapshot) bool {
-	if len(lookup.GivenUp(s)) == 0 {
+	if len(model.GivenUpIDs(s)) == 0 {
 		return false
 	}
 	m := a.Next()
@@ -142,7 +141,7 @@ func (a *Assistant) reread(ctx context.Context, nodes []*model.Node, unlessWithi
 	a.mutex.Lock()
 	before := maps.Clone(a.readings)
 	a.mutex.Unlock()
-	nodes = lookup.Where(nodes, func(n *model.Node) bool {
+	nodes = model.NodesWhere(nodes, func(n *model.Node) bool {
 		return before[n.ID] == nil || a.now().Sub(before[n.ID].At) >= unlessWithin
 	})
 	fresh := make([]*actions.Reading, len(nodes))
@@ -271,5 +270,5 @@ func (a *Assistant) expire(id string) {
 func (a *Assistant) mayHaveStrayArbitrator(s *model.Snapshot) bool {
 	reached := func(id string) bool { return a.readings[id] != nil && a.readings[id].Err == nil }
 	missing := len(s.ArbitratorHosts) > s.Arbitrators
-	return len(lookup.Primaries(s)) == 0 || (missing && slices.ContainsFunc(lookup.GivenUp(s), reached))
+	return len(model.Primaries(s)) == 0 || (missing && slices.ContainsFunc(model.GivenUpIDs(s), reached))
 }

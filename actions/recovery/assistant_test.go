@@ -17,8 +17,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // newAssistant returns an assistant for a fixture. All its host commands fail.
@@ -109,7 +109,7 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := lookup.GivenUp(a.Runner.Latest()); !slices.Equal(got, c.losers) {
+		if got := model.GivenUpIDs(a.Runner.Latest()); !slices.Equal(got, c.losers) {
 			t.Errorf("%q gives up %q, want %q", c.answers, got, c.losers)
 		}
 		if m := a.Next(); c.losers != nil && !m.Agreed {

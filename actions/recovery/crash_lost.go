@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/configuration"
 )
 
 const flushVariable = "innodb_flush_log_at_trx_commit"

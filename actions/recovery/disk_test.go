@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestAFullDiskComesBeforeAnyQuestion(t *testing.T) {

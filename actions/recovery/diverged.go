@@ -5,8 +5,8 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // diverged handles nodes whose data differs from the group's, whatever their position says. An IST would keep the rows

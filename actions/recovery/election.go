@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/playbook"
 )
 

@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -166,7 +165,7 @@ func newWorld(e *Evidence) *world {
 		w.Snapshot = &model.Snapshot{}
 	}
 	w.Snapshot = w.Members()
-	w.primaries = lookup.Primaries(w.Snapshot)
+	w.primaries = model.Primaries(w.Snapshot)
 	for _, n := range actions.WithManagers(w.Nodes, w.freshReading) {
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
 			w.members = append(w.members, w.classify(n))

@@ -9,13 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
-	"go.uber.org/goleak"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/repair"
 )
 
 func (n *node) isDamaged() bool { return n.Flaw(model.FlawDamaged) != nil }

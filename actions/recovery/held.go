@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -98,7 +97,7 @@ func (w *world) needsHold(n *node, order steps.Order) bool {
 func (w *world) wouldJoinLosers(n *node) bool {
 	isKept := func(o *model.Node) bool { return !slices.Contains(w.Choices.Losers, o.ID) }
 	// The snapshot has them even where a rehearsal has taken them out of w.members.
-	running := lookup.Where(w.Nodes, func(o *model.Node) bool { return o.Up() && o.Status().InPrimary() })
+	running := model.NodesWhere(w.Nodes, func(o *model.Node) bool { return o.Up() && o.Status().InPrimary() })
 	return isKept(n.Node) && len(running) > 0 && !slices.ContainsFunc(running, isKept)
 }
 

@@ -2,9 +2,8 @@ package recovery
 
 import (
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // A member of the live view is never dead, whatever its host says and whatever was typed. Plans need no such rule:
@@ -23,7 +22,7 @@ func (w *world) inLiveView(n *node) bool {
 	for _, p := range w.primaries {
 		servers += p.Size.Or(0) - int64(p.Arbitrators)
 	}
-	identified := lookup.Where(w.Nodes, func(o *model.Node) bool {
+	identified := model.NodesWhere(w.Nodes, func(o *model.Node) bool {
 		if o.Up() {
 			return o.Status().InPrimary()
 		}

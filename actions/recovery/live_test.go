@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // withoutSSH returns a cluster whose db2 and db3 have never answered, and whose hosts cannot be read. db1 has the

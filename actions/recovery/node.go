@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // nodeState classifies a node by what is known about it.

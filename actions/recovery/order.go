@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
 )
 
 // IDs of actions that moves use; package service has those of the other host actions.
@@ -23,7 +23,7 @@ const (
 )
 
 // overSQL lists the actions that need no host access.
-var overSQL = []string{opMakePrimary, opReconnect, opStopSQL, traffic.DrainKill, traffic.Undrain, clue.Unevict}
+var overSQL = []string{opMakePrimary, opReconnect, opStopSQL, traffic.DrainKill, traffic.Undrain, model.Unevict}
 
 // bootstraps reports whether an order starts a server as the first of a cluster.
 func bootstraps(o steps.Order) bool {

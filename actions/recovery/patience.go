@@ -4,10 +4,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // These checks see each move last. They keep a default from cutting work short, or from stopping the clients' writes.
@@ -50,7 +50,7 @@ func awaitShutdown(n *node, kill *steps.Move) *steps.Move {
 		Title: "Waiting for " + n.Name + " to shut down", Found: rowsOf([]*node{n}),
 		Means: "A server writes its dirty pages before it exits. With a large buffer pool, that takes many minutes.",
 		Will: []string{"A kill is proposed only when the server has done no I/O for " +
-			humanize.Span(clue.StallLimit) + "."},
+			humanize.Span(model.StallLimit) + "."},
 	}
 	if work := n.Found.Work; work != nil && work.Unread {
 		wait.Will = []string{"The server's /proc/PID/io cannot be read, so no kill is proposed. " +

@@ -7,7 +7,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -76,6 +75,6 @@ func (w *world) equality(members []*node) (words string, proven bool) {
 	if len(doubtful) == 0 && !since.IsZero() {
 		return "the error logs show that all members have the same write-sets in the same order since " + since.Local().Format(time.DateTime), true
 	}
-	unproven := names(w.withIDs(lookup.IDs(doubtful)))
+	unproven := names(w.withIDs(model.IDs(doubtful)))
 	return "no error log shows where " + unproven + " wrote before; it is not known whether all rows are equal", false
 }

@@ -11,11 +11,10 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/playbook"
 )
 
@@ -77,7 +76,7 @@ func cutOff(w *world) *steps.Move {
 	}
 	if list := slices.DeleteFunc(w.inState(nonPrimary, outside), (*node).expelledWhileFull); len(list) > 0 {
 		n := list[0]
-		if judge.StandingOf(n.Node).Place == clue.Evicted {
+		if judge.StandingOf(n.Node).Place == model.Evicted {
 			means := "The members have evicted " + n.Name + ", and let it back in only after a restart."
 			return newRejoin(w).restart(n, steps.Move{Found: rowsOf(w.members), Means: means})
 		}
@@ -361,13 +360,13 @@ func logByHand(n *node) steps.ManualCommand {
 // evictionLeft ends the rejoin of an evicted node. A refusal leaves the warning, and does not hold up the recovery.
 func evictionLeft(w *world) *steps.Move {
 	i := slices.IndexFunc(w.Findings, func(f model.Finding) bool {
-		return f.Action == clue.Unevict && f.Cluster == "" && !f.Silenced()
+		return f.Action == model.Unevict && f.Cluster == "" && !f.Silenced()
 	})
 	if i < 0 || len(w.primaries) != 1 {
 		return nil
 	}
 	f := &w.Findings[i]
-	order := steps.Order{Node: f.Nodes[0], Action: clue.Unevict}
+	order := steps.Order{Node: f.Nodes[0], Action: model.Unevict}
 	if w.find(order.Node) == nil || w.plan(order).Refusal() != "" {
 		return nil
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,7 +35,7 @@ func returned() fixture {
 	}}
 	r.State.Gvwstate.Value = &host.Gvwstate{Members: []string{survivorUUID, returnedUUID}}
 	r.State.Log.Value.Lines = waitingLog(998, survivorUUID)
-	f.node(2).Found.Work = &clue.Work{Phase: clue.Working, Rate: 2000}
+	f.node(2).Found.Work = &model.NodeWork{Phase: model.Working, Rate: 2000}
 	return f
 }
 

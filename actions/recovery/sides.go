@@ -11,12 +11,12 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/backup"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // is reports whether there is a conflict, and it has that code.

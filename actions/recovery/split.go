@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // sideVariables are those that the line of a side sums up.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // split returns a split brain: db1 and db2 against db3, which wrote less.

@@ -7,9 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestAServerThatIgnoresTheOrderToBePrimaryIsStopped(t *testing.T) {
@@ -90,15 +89,15 @@ func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
 	w.node(3).Sample.At = noon.Add(-time.Minute)
 	galera.Complete(w.Snapshot)
 	w.Snapshot.Transfers = []model.Transfer{{Donor: "db1", DonorID: "db1:3306", Joiner: "db3", JoinerID: "db3:3306", Kind: model.SST, Since: noon.Add(-5 * time.Minute)}}
-	for name, work := range map[string]*clue.Work{"unseen": nil, "unreadable": {Unread: true}, "moves": {Rate: 1e6}} {
+	for name, work := range map[string]*model.NodeWork{"unseen": nil, "unreadable": {Unread: true}, "moves": {Rate: 1e6}} {
 		w.node(3).Found.Work = work
 		expect(t, name, Next(w.Evidence), "joining watch: shutting-down (db3)")
 	}
-	w.node(3).Found.Work = &clue.Work{Still: clue.StallLimit}
+	w.node(3).Found.Work = &model.NodeWork{Still: model.StallLimit}
 	w.watch(time.Second)
 	expect(t, "stalled before the stop", Next(w.Evidence), "joining watch: shutting-down (db3)")
 	w.progress = nil
-	w.watch(clue.StallLimit)
+	w.watch(model.StallLimit)
 	expect(t, "told to stop", Next(w.Evidence), "joining act service-kill db3")
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -71,7 +70,7 @@ func (a *Assistant) share(ctx context.Context, p actions.Procedure) {
 	}
 	runs := slices.DeleteFunc(h.Runs, func(r actions.PastRun) bool { return r.Part != p.ID })
 	text, _ := json.Marshal(actions.History{Procedures: []actions.Procedure{p}, Runs: runs[max(0, len(runs)-1):]})
-	up := lookup.Where(a.Runner.Latest().Members().Nodes, (*model.Node).Up)
+	up := model.NodesWhere(a.Runner.Latest().Members().Nodes, (*model.Node).Up)
 	err = a.Hosts.LeaveNotes(ctx, up, func(*model.Node) notes.Note { return notes.Note{At: a.now(), Journal: text} })
 	a.unshared.Store(err != nil)
 }

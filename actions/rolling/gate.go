@@ -6,10 +6,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/galera"
-	work "github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	work "github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // The words with which a person goes on in spite of the gate.

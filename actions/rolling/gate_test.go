@@ -7,14 +7,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestTheNextNodeWaitsForAWarmOneUnlessThatIsSkipped(t *testing.T) {
-	for name, cold := range map[string]clue.Found{
-		"loading": {Work: &clue.Work{Phase: clue.Warming}},
-		"unknown": {Readings: []clue.Reading{{Source: "warming", State: clue.Failed}}},
+	for name, cold := range map[string]model.Found{
+		"loading": {Work: &model.NodeWork{Phase: model.Warming}},
+		"unknown": {Readings: []model.SourceReading{{Source: "warming", State: model.Failed}}},
 	} {
 		s := ratedFixture()
 		s.Snapshot.Nodes[2].Found = cold

@@ -4,17 +4,17 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // stopwatch times the application's statements before the first step of an index change, and after the last.
 type stopwatch struct {
 	before, after *topsql.Top
 	timing        *alter.Timing // before the change, with its example
-	plan          *advice.Advice
+	plan          *indexadvice.Advice
 	explained     bool
 	kept          bool // the user keeps an index that has not helped
 }
@@ -41,7 +41,7 @@ func (a *Assistant) explainAfter(ctx context.Context, s *model.Snapshot) {
 	if watch.after == nil || watch.explained {
 		return
 	}
-	var plan *advice.Advice
+	var plan *indexadvice.Advice
 	if watch.timing != nil {
 		plan = alter.Explain(ctx, index.Adviser, s, watch.timing)
 	}

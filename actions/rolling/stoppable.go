@@ -8,11 +8,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // StopRefusal returns why somebody else may not stop a node now, by the checks of a turn in the requested order; nil if
@@ -38,8 +37,8 @@ func (t *progress) stopRefusal(name string) *actions.Refusal {
 	if r := t.clusterRefusal(); r != nil {
 		return r
 	}
-	members := lookup.Where(t.Snapshot.Members().Nodes, (*model.Node).Up)
-	named := lookup.Where(members, func(n *model.Node) bool { return isCalled(n, name) })
+	members := model.NodesWhere(t.Snapshot.Members().Nodes, (*model.Node).Up)
+	named := model.NodesWhere(members, func(n *model.Node) bool { return isCalled(n, name) })
 	if len(named) != 1 {
 		why := fmt.Sprintf("%q does not name one of %s", name, actions.Names(members))
 		return actions.NewRefusal(actions.CodeNodeGone, why)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 const bootstrapAnew = "bootstrap-anew"

@@ -12,10 +12,9 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 var bootstrapTask = task{
@@ -59,7 +58,7 @@ func describeBootstrap(c *hostCase, p *actions.Plan) {
 	}
 	dead := c.dead()
 	if len(dead) > 0 {
-		risk.AddLoss(p, "Writes that only "+humanize.Or(lookup.Names(dead))+" has are lost.")
+		risk.AddLoss(p, "Writes that only "+humanize.Or(model.Names(dead))+" has are lost.")
 	}
 	for _, n := range dead {
 		risk.Add(p, c.afterReturn(n.Name))

@@ -11,11 +11,11 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/backup"
+	"github.com/galeratop/galeratop/model/judge/effect"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // fileRows change files of a stopped server, or read its position from them.

@@ -5,11 +5,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // Forecast predicts how a node would join: from the reading of its host if it is stopped, or else from its live position.
@@ -28,7 +27,7 @@ func joinerOf(n *model.Node, r *actions.Reading) galera.Joiner {
 		j.Segment = model.Num{} // the files may have changed since it ran
 	}
 	if r.State.Options.Known() {
-		j.Donors, j.Segment = options["wsrep_sst_donor"], lookup.StartSegment(options)
+		j.Donors, j.Segment = options["wsrep_sst_donor"], model.StartSegment(options)
 	}
 	return j
 }

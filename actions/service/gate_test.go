@@ -11,10 +11,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestAnOrdinaryStartDoesFirstWhatTheGateAsksFor(t *testing.T) {

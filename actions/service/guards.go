@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // hostGuards has the guards of which a host shows more than SQL does. All others are proved by package nodes.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 func TestEveryOperationDeclaresWhatItDoesAndEveryGuardIsProved(t *testing.T) {

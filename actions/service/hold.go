@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // A stopped node does not stay stopped: Puppet starts it, or a reboot does. If it has data of its own, an SST then

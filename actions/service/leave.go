@@ -9,13 +9,12 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // onLosingSide reports whether the node's side of a split brain was given up, so that it is meant to leave. Once it has
@@ -145,9 +144,9 @@ func (c *hostCase) restGoesOn() (actions.Stage, string) {
 		return actions.Verifying, "The process of " + c.node.Name + " is gone, but no other node has been seen " +
 			"Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, leaving.StillMember(c.node.Name, lookup.Names(holding))
+		return actions.Verifying, leaving.StillMember(c.node.Name, model.Names(holding))
 	}
-	return actions.Done, leaving.Stopped(c.stopText(), lookup.Names(rest))
+	return actions.Done, leaving.Stopped(c.stopText(), model.Names(rest))
 }
 
 func (c *hostCase) stopText() string {

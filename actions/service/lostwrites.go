@@ -14,13 +14,12 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // lostWritesTime bounds the reading of both gcaches.
@@ -185,7 +184,7 @@ func (w *hostWork) awaitsFork(saved *salvage.Saved) bool {
 
 // keptNode returns the node to compare with: a donor, or else the most advanced one that is not given up; nil if none.
 func (w *hostWork) keptNode() *model.Node {
-	donors := lookup.Where(judge.Of(w.Snapshot).Donors(w.node.ID), func(n *model.Node) bool { return !w.lost(n.ID) })
+	donors := model.NodesWhere(judge.Of(w.Snapshot).Donors(w.node.ID), func(n *model.Node) bool { return !w.lost(n.ID) })
 	if len(donors) > 0 {
 		return sides.Counterpart(donors, w.run.Runner.Logs(), w.reading().Position().UUID)
 	}

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 func TestEveryOperationThatCanHurtHasARisk(t *testing.T) {

@@ -13,11 +13,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // hostWork is a running task.
@@ -311,8 +310,8 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 			r.Settle(step, actions.NotYet, "The step was cancelled, but it may continue on the host. "+text)
 			return
 		case <-deadline.C:
-			if work := c.node.Found.Work; work.Moves() && !work.In(clue.Working) {
-				deadline.Reset(clue.StallLimit)
+			if work := c.node.Found.Work; work.Moves() && !work.In(model.Working) {
+				deadline.Reset(model.StallLimit)
 				continue
 			}
 			r.Publish(actions.Progress{Step: step, Stage: stage, Text: c.recordFailure(ctx, r, step, text)})

@@ -7,10 +7,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // closeSQL ends the sessions too, because an open transaction can commit in spite of ALL. The stop of the server ends
@@ -23,7 +22,7 @@ func (c *hostCase) openLosers() []*model.Node {
 	if !c.onLosingSide() || !slices.ContainsFunc(c.Nodes, c.servesSameSide) {
 		return nil
 	}
-	return lookup.Where(c.Nodes, func(n *model.Node) bool {
+	return model.NodesWhere(c.Nodes, func(n *model.Node) bool {
 		return (n == c.node || c.servesSameSide(n)) && n.Up() && !judge.Disconnects(n)
 	})
 }

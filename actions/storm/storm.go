@@ -9,10 +9,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/queryrule"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/overload"
 )
 
 // Survey is a load with all that can be done about it.
@@ -87,7 +86,7 @@ const (
 
 // Recommended returns the step that is preset. For Index, the refusal may say why no quicker step is safe.
 func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
-	inCall := v.Call != culprit.NoSign
+	inCall := v.Call != overload.NoSign
 	switch {
 	case v.Idle && premise == CameBack:
 		return KeepKilling, nil
@@ -147,6 +146,6 @@ func ByHand(s *model.Snapshot, p *actions.Plan) []string {
 // index, or its plan has the statements for ProxySQL's admin port.
 func HelpsReadOnly(s *model.Snapshot, f *model.Finding) bool {
 	isProxySQL := func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }
-	endsSessions := f.Action == clue.CloseIdle && slices.ContainsFunc(s.Balancers, isProxySQL)
-	return f.Action == clue.FindIndex || f.Action == clue.JustExplain || f.Action == clue.RefuseStatement || endsSessions
+	endsSessions := f.Action == model.CloseIdle && slices.ContainsFunc(s.Balancers, isProxySQL)
+	return f.Action == model.FindIndex || f.Action == model.JustExplain || f.Action == model.RefuseStatement || endsSessions
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/overload"
 )
 
 func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
@@ -21,7 +21,7 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 	awaited, unread := &queryrule.Offer{}, &queryrule.Offer{Unread: balancer.ErrDigestsAbort}
 	for name, c := range map[string]struct {
 		old, idle, writes bool
-		call              culprit.Sign
+		call              overload.Sign
 		proxy             *queryrule.Offer
 		premise           Premise
 		want              Step
@@ -32,11 +32,11 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		"a runaway that came back":   {old: true, premise: CameBack, want: KeepKilling},
 		"a runaway write":            {old: true, writes: true, want: KillOnce},
 		"a storm of writes":          {writes: true, want: Index, code: CodeWrites},
-		"a CALL":                     {old: true, writes: true, call: culprit.SignBody, want: Index, code: sweep.CodeInCall},
+		"a CALL":                     {old: true, writes: true, call: overload.SignBody, want: Index, code: sweep.CodeInCall},
 		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
 		"a leak":                     {old: true, idle: true, want: KillOnce},
 		"a storm behind ProxySQL":    {proxy: known, want: Divert},
-		"a CALL behind ProxySQL":     {proxy: known, call: culprit.SignBody, premise: MustNotKill, want: Divert},
+		"a CALL behind ProxySQL":     {proxy: known, call: overload.SignBody, premise: MustNotKill, want: Divert},
 		"no copy has ended yet":      {proxy: awaited, want: KillOnce},
 		"the digests cannot be read": {proxy: unread, want: Index, code: CodeUnread},
 	} {

@@ -7,12 +7,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // settingCase is a setting in a snapshot.

@@ -7,16 +7,15 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge/effect"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Plan returns the plan to change a setting on one node, or on each node of the Primary Component in turn.
@@ -69,7 +68,7 @@ func settingNodes(s *model.Snapshot, subject *settingSubject) []*model.Node {
 			ids = append(ids, subject.targets[i].node)
 		}
 	default:
-		ids = lookup.PrimaryIDs(s)
+		ids = model.PrimaryIDs(s)
 	}
 	var out []*model.Node
 	for _, id := range ids {
@@ -303,9 +302,9 @@ func (c *settingCase) addConnectionMemory(p *actions.Plan) {
 			continue
 		}
 		cost := fmt.Sprintf("At work, %s can take %s with buffers of the default sizes.",
-			humanize.Count(int(more), "more connection"), humanize.Bytes(more*lookup.SessionBytes))
+			humanize.Count(int(more), "more connection"), humanize.Bytes(more*model.SessionBytes))
 		room := "It is not known how much memory the host of " + n.Name + " has left."
-		if left := lookup.MemoryLeft(n); left.Known {
+		if left := model.MemoryLeft(n); left.Known {
 			room = "The host of " + n.Name + " has " + humanize.Bytes(left.V) + " left."
 		}
 		p.Effects = append(p.Effects, cost+" "+room)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // maxValueLen limits the length of a value, in bytes.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 // HideClients switches privacy mode on. Call it before Follow. Commands stay as they are, since they are to be run.

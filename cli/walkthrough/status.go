@@ -8,7 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
 )
 
 // statusLine is the progress of a long step. A terminal has it redrawn in place.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
 )
 
 // abandoned is the set of statements whose answer this process gave up on. That does not end the server's work.
@@ -23,7 +23,7 @@ var errHazard = fmt.Errorf("%w: the statement can crash or hang this release", E
 
 // query sends a query, if the server's release and its cost allow that now.
 func (s *Session) query(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
-	if defect := hazard.Of(&s.Server, sql); defect != nil {
+	if defect := dialect.DefectOf(&s.Server, sql); defect != nil {
 		return fmt.Errorf("%w (%s)", errHazard, defect.Ticket)
 	}
 	if listsLinks(sql) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/diagnosis/load"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // BinaryLogs reads which binary logs a server can still send to replicas.

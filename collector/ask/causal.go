@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // CausalRead times a read that waits until the node has applied all that the cluster had committed. That sends one message

@@ -7,13 +7,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
-	"github.com/go-sql-driver/mysql"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // connection is one login. Sessions borrow it from their pool for each statement.

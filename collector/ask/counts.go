@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/symptom"
 )
 
 // counters maps status variables to the counters that they add to. Every Com_ variable also adds to CountCommands.

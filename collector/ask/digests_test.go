@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 func TestADigestThatFillsTheServersBufferIsCut(t *testing.T) {

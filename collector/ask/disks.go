@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/load"
 )
 
 // Disks reads the file systems that hold a server's files. It needs MariaDB's disks plugin.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/scrub"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Without a primary or unique key, an applier scans the whole table for each changed row. Checking the keys opens the

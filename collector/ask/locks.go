@@ -6,11 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/load"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/diagnosis/load"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // maxLocks bounds each list of locks. A client that waits for a row holds two metadata locks meanwhile.
@@ -269,7 +268,7 @@ func tableName(r Row, i int) string {
 func LockedObject(on, name string) string {
 	switch on = strings.ToLower(on); {
 	case on == "binlog":
-		return lookup.BinlogLock
+		return model.BinlogLock
 	case strings.HasPrefix(on, "user"):
 		return "GET_LOCK(" + quote.Shown(strings.TrimPrefix(name, ".")) + ")"
 	}

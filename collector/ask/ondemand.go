@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/gtid"
 )
 
 // Sample reads the server's current status, variables and replication state.

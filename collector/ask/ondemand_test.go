@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/model/gtid"
 )
 
 func TestLogStartFindsTheFirstGTIDOfEachDomain(t *testing.T) {

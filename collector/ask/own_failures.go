@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/scrub"
 )
 
 // The server counts failures by the kind of statement, whoever sent it. So each that we provoke is followed by a

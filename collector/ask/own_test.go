@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestAColleagueIsKnownByEachStatusStatement(t *testing.T) {

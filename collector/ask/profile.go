@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Profile samples the process list for about a second. It takes all that time, so it needs a connection of its own.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/gtid"
 )
 
 // Replication runs on every server, since a cluster member may also be a replica.

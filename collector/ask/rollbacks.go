@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -34,7 +33,7 @@ func (m *rollbackMemory) note(list *model.Transactions, now time.Time) {
 			first = rowsAt{t.Modified, now}
 		}
 		next[t.Thread] = first
-		found := clue.Rollback{Thread: t.Thread, Rows: t.Modified}
+		found := model.Rollback{Thread: t.Thread, Rows: t.Modified}
 		if undone := first.rows - t.Modified; undone > 0 {
 			found.PerSecond = int64(float64(undone) / now.Sub(first.at).Seconds())
 		}

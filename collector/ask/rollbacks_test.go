@@ -5,12 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestARollbackGetsItsSpeedAndAPreparedTransactionIsNone(t *testing.T) {
-	for withoutThread, want := range map[int64][]clue.Rollback{
+	for withoutThread, want := range map[int64][]model.Rollback{
 		5000: {{Thread: 7, Rows: 8000, PerSecond: 500}},
 		3000: {{Thread: 7, Rows: 8000, PerSecond: 500}, {Rows: 3000, PerSecond: 1000}},
 	} {

@@ -8,8 +8,8 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/scrub"
 )
 
 // Row is one result row. Its values are valid only until the next row is read; use Text to keep one.

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/internal/server/hazard"
+	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
 )
 
 // Session runs statements on a connection that is set up as internal/server/dial says. On a full server, that may be
@@ -186,7 +186,7 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 	}
 	query := s.query
 	hasRoom := s.Server.MaxPrepared.Or(manyPrepared) >= manyPrepared
-	if st.Prepared && hasRoom && hazard.OfPrepared(&s.Server, sql) == nil {
+	if st.Prepared && hasRoom && dialect.DefectOfPrepared(&s.Server, sql) == nil {
 		query = s.sendPrepared
 	}
 	return query(ctx, sql, most, func(columns []string) (err error) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs only on demand,

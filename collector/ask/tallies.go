@@ -7,11 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/symptom"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/symptom"
+	"github.com/galeratop/galeratop/model/scrub"
 )
 
 // Tallies reads the statistics tables that tell which statements fail, whose logins are refused and which tables are
@@ -205,12 +204,12 @@ var lastErrors = &Statement{
  JOIN (SELECT MAX(TIMER_END) AS newest FROM performance_schema.events_statements_history) n
  WHERE ERRORS <> 0 ORDER BY TIMER_END DESC LIMIT %d`,
 	}},
-	Start: func(s *model.Sample) { s.Slow.Tallies.Errors = &clue.Errors{From: "performance_schema"} },
+	Start: func(s *model.Sample) { s.Slow.Tallies.Errors = &model.ClientErrors{From: "performance_schema"} },
 	Row: func(s *model.Sample, r Row) {
 		if r.Num(5).V == 0 || isOurs(r.Raw(4)) {
 			return
 		}
-		s.Slow.Tallies.Errors.Add(scrub.Error(clue.Error{
+		s.Slow.Tallies.Errors.Add(scrub.Error(model.ClientError{
 			Code: int(r.Num(0).V), Message: r.Raw(1), User: r.Raw(2), Host: r.Raw(3), Statement: r.Raw(4),
 		}))
 	},

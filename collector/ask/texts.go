@@ -7,7 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 const (

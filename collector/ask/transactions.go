@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/diagnosis/load"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Transactions reads open InnoDB transactions. Ages use the server's clock, which may differ from ours.

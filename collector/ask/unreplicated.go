@@ -4,11 +4,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/symptom"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/symptom"
 )
 
 const systemSchemas = "('mysql','sys','performance_schema','information_schema')"
@@ -83,7 +82,7 @@ func wroteMyISAM(s *model.Sample) bool {
 // listUnreplicated adds the tables of other engines while writes seem to stay on the node. It also lists them once
 // after connecting if MyISAM was ever written, for writes that have just ended.
 func (s *Session) listUnreplicated(ctx context.Context, sample *model.Sample) error {
-	const relistAfter, most = symptom.StrayRemembered / 2, clue.MostOtherTables
+	const relistAfter, most = symptom.StrayRemembered / 2, model.MostOtherTables
 	m, out := &s.tallies, sample.Slow.Tallies
 	wroteEarlier := wroteMyISAM(sample)
 	tooSoon := s.full() || time.Since(m.listed) < relistAfter || time.Since(m.refused[otherEngines]) < askAgainAfter

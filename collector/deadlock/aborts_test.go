@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 var loggedAt = time.Date(2026, 12, 26, 6, 0, 0, 0, time.UTC)

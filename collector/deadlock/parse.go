@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/innodb"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/scrub"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // InnoDB prints statements as they are, so a literal can hold any of the lines below. It can add such lines, but not

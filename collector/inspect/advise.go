@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/schema/advice"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // mostPeers bounds the nodes that a plan is compared with.
@@ -27,11 +27,11 @@ const mostPeers = 8
 // Advise says why a statement is slow, and which index would cure it. It gets plans under the rules of Explain, and
 // reads a bounded sample of the searched columns. If there is no plan, only the result's Explanation is set. Its
 // argument and result are internal to galeratop, and may change.
-func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advice, error) {
+func (i *Inspector) Advise(ctx context.Context, q indexadvice.Question) (*indexadvice.Advice, error) {
 	options := planOptions{json: true, advising: true, typed: q.Typed, runsCode: q.RunsCode, awaits: q.Awaits}
 	options.recalls = q.Recalls
 	if q.Keeps {
-		return &advice.Advice{}, i.keepPlans(ctx, q.Node, q.Process, options)
+		return &indexadvice.Advice{}, i.keepPlans(ctx, q.Node, q.Process, options)
 	}
 	first, err := i.planOn(ctx, q.Node, q.Process, options)
 	if err != nil {
@@ -41,7 +41,7 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 	if first.rest != "" {
 		if q.Process, err = i.withTypicalValues(ctx, q.Node, model.Process{Query: first.rest, DB: first.db}); err != nil {
 			first.Refuse(first.Out.Refused + "; no typical values: " + withoutServerText(err).Error())
-			return &advice.Advice{Node: q.Node.Name, Explanation: first.Out}, nil
+			return &indexadvice.Advice{Node: q.Node.Name, Explanation: first.Out}, nil
 		}
 		if x, err = i.planOn(ctx, q.Node, q.Process, options); err != nil {
 			return nil, err
@@ -52,19 +52,19 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 	if err != nil {
 		return nil, err
 	}
-	out := &advice.Advice{}
+	out := &indexadvice.Advice{}
 	switch {
 	case x.Out.Refused == "":
-		q.Process = model.Process{Query: culprit.OutsideRoutine(x.Text), DB: x.db} // in full
+		q.Process = model.Process{Query: overload.OutsideRoutine(x.Text), DB: x.db} // in full
 		out = i.conclude(ctx, q, x.rawJSON)
 	case table.Out.Refused == "":
-		out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the plan lacks its conditions; check the explain account"}}
+		out.Reasons = []indexadvice.Reason{{Code: indexadvice.Unread, Error: "the plan lacks its conditions; check the explain account"}}
 	}
 	out.Node, out.Explanation, out.Schema, out.Statement = q.Node.Name, table.Out, x.db, first.Out.Statement
 	out.OfSelect, out.Grant = first.ofSelect || x.ofSelect, x.lacked
 	out.Doubt(examined)
 	if first.rest != "" {
-		out.Withheld, out.Typical = first.withheld, advice.Placeholders(first.Text) > 0
+		out.Withheld, out.Typical = first.withheld, indexadvice.Placeholders(first.Text) > 0
 		table.Out.Statement, table.Out.Source = out.Statement, "with stand-ins or typical values"
 		for k, message := range table.Out.ServerMessages { // it may quote a sampled value
 			table.Out.ServerMessages[k] = sqltext.MaskLiterals(message)
@@ -75,14 +75,14 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 
 // withTypicalValues fills the placeholders of a text. The result holds the application's data, and is never shown.
 func (i *Inspector) withTypicalValues(ctx context.Context, n *model.Node, p model.Process) (model.Process, error) {
-	if advice.Placeholders(p.Query) == 0 {
+	if indexadvice.Placeholders(p.Query) == 0 {
 		return p, nil
 	}
 	tables, err := i.tables(ctx, n, &p)
 	if err != nil {
 		return p, err
 	}
-	p.Query, err = advice.WithTypicalValues(p.Query, p.DB, tables, func(t *advice.Table, columns []string) error {
+	p.Query, err = indexadvice.WithTypicalValues(p.Query, p.DB, tables, func(t *indexadvice.Table, columns []string) error {
 		return i.readData(ctx, n, func(ctx context.Context, s *ask.Session) error { return sample(ctx, s, t, columns) })
 	})
 	return p, err
@@ -97,14 +97,14 @@ func (i *Inspector) planOn(ctx context.Context, n *model.Node, p model.Process, 
 	return x, err
 }
 
-func (i *Inspector) conclude(ctx context.Context, q advice.Question, json string) *advice.Advice {
-	plan, err := advice.ReadPlan(json)
+func (i *Inspector) conclude(ctx context.Context, q indexadvice.Question, json string) *indexadvice.Advice {
+	plan, err := indexadvice.ReadPlan(json)
 	if err != nil {
-		return &advice.Advice{Reasons: []advice.Reason{{Code: advice.Unread, Error: err.Error()}}}
+		return &indexadvice.Advice{Reasons: []indexadvice.Reason{{Code: indexadvice.Unread, Error: err.Error()}}}
 	}
 	plan.Server = q.Node.Sample.Server
 	tables, unread := i.tables(ctx, q.Node, &q.Process)
-	analysis := advice.Analyse(plan, q.Process.Query, q.Process.DB, tables, time.Now())
+	analysis := indexadvice.Analyse(plan, q.Process.Query, q.Process.DB, tables, time.Now())
 	if unread == nil {
 		unread = i.readData(ctx, q.Node, func(ctx context.Context, s *ask.Session) error { return sampleAll(ctx, s, analysis, tables) })
 	}
@@ -116,7 +116,7 @@ func (i *Inspector) conclude(ctx context.Context, q advice.Question, json string
 				c.Writes = i.writeRate(ctx, q.Node, t.Name)
 			}
 		}
-		t.Sample = advice.Sample{}
+		t.Sample = indexadvice.Sample{}
 	}
 	return out
 }
@@ -146,15 +146,15 @@ func (i *Inspector) readData(ctx context.Context, n *model.Node, read func(conte
 }
 
 // tables reads all tables of a statement, or none.
-func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process) (all []*advice.Table, err error) {
+func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process) (all []*indexadvice.Table, err error) {
 	err = i.readData(ctx, n, func(ctx context.Context, s *ask.Session) error {
-		for _, name := range advice.TablesOf(p.Query, p.DB) {
+		for _, name := range indexadvice.TablesOf(p.Query, p.DB) {
 			t, err := catalog.Read(ctx, s, name)
 			if err != nil {
 				all = nil
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			all = append(all, &advice.Table{Name: name, Rows: t.Rows, Bytes: t.DataBytes + t.IndexBytes, Indexes: t.Indexes, Definition: t.Table})
+			all = append(all, &indexadvice.Table{Name: name, Rows: t.Rows, Bytes: t.DataBytes + t.IndexBytes, Indexes: t.Indexes, Definition: t.Table})
 		}
 		return nil
 	})
@@ -162,9 +162,9 @@ func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process)
 }
 
 // peers asks the other nodes at once. What one does not tell stays nil, and is reported as not compared.
-func (i *Inspector) peers(ctx context.Context, q advice.Question) []advice.Peer {
+func (i *Inspector) peers(ctx context.Context, q indexadvice.Question) []indexadvice.Peer {
 	others := slices.DeleteFunc(slices.Clone(q.Others), func(n *model.Node) bool { return n.ID == q.Node.ID })
-	peers := make([]advice.Peer, min(len(others), mostPeers))
+	peers := make([]indexadvice.Peer, min(len(others), mostPeers))
 	var wg safe.Group
 	for k, n := range others[:len(peers)] {
 		peers[k].Node = n.Name
@@ -174,7 +174,7 @@ func (i *Inspector) peers(ctx context.Context, q advice.Question) []advice.Peer 
 		wg.Go(func() {
 			x, err := i.planOn(ctx, n, q.Process, planOptions{json: true, advising: true, typed: q.Typed})
 			if err == nil {
-				peers[k].Plan, _ = advice.ReadPlan(x.rawJSON)
+				peers[k].Plan, _ = indexadvice.ReadPlan(x.rawJSON)
 				peers[k].Tables, _ = i.tables(ctx, n, &q.Process)
 			}
 		})

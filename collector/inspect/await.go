@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // await reads the plan of the next call of a statement, by any thread: a short one has usually ended when we ask. It
@@ -19,7 +19,7 @@ func (x *Explainer) await(ctx context.Context) (done bool, err error) {
 	const patience, pause = 3 * time.Second, 10 * time.Millisecond
 	list := "SELECT ID, INFO FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Query', 'Execute') AND IFNULL(DB, '') = " +
 		quote.Literal(x.db) + " AND LENGTH(INFO) < 65535 ORDER BY TIME_MS DESC LIMIT 50"
-	text, cut, same, writes := x.Text, x.cut, x.calls(), advice.IsWrite(x.Text)
+	text, cut, same, writes := x.Text, x.cut, x.calls(), indexadvice.IsWrite(x.Text)
 	for end := time.Now().Add(patience); x.s.Server.Flavour == mariadbOnly && time.Now().Before(end); time.Sleep(pause) {
 		var p model.Process
 		err = x.s.Each(ctx, list, 2, func(r ask.Row) {
@@ -52,6 +52,6 @@ func (x *Explainer) calls() func(other string) bool {
 	if x.cut {
 		normalise = sqltext.Normalise
 	}
-	form := normalise(culprit.OutsideRoutine(x.Text))
-	return func(other string) bool { return normalise(culprit.OutsideRoutine(other)) == form }
+	form := normalise(overload.OutsideRoutine(x.Text))
+	return func(other string) bool { return normalise(overload.OutsideRoutine(other)) == form }
 }

@@ -11,12 +11,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/pool"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/scrub"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // planLimit bounds a plan in JSON, in bytes.
@@ -253,12 +253,12 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 	if ended {
 		source = "of a finished statement"
 	}
-	text, ok := advice.Unambiguous(x.Text)
-	search := advice.AsSelect(text)
+	text, ok := indexadvice.Unambiguous(x.Text)
+	search := indexadvice.AsSelect(text)
 	if !ok || search == text {
 		return x.plan(ctx, x.Text, source)
 	}
-	table, hasSubquery := advice.SoleTable(text, x.db)
+	table, hasSubquery := indexadvice.SoleTable(text, x.db)
 	if table.Table != "" && !hasSubquery && !x.runsCode && isInnoDB(ctx, x.s, table) {
 		x.writes = true
 		if err := x.plan(ctx, x.Text, source); err != nil || x.Out.Grant == "" || !x.advising {
@@ -268,7 +268,7 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 	if table.Table != "" && hasSubquery && !joinsSubqueries(&x.s.Server) {
 		search = strings.Replace(search, "SELECT", "SELECT STRAIGHT_JOIN", 1) // which turns semi-joins off
 	}
-	x.writes, x.ofSelect, x.lacked, x.messages = false, advice.IsWrite(text), x.Out.Grant, nil
+	x.writes, x.ofSelect, x.lacked, x.messages = false, indexadvice.IsWrite(text), x.Out.Grant, nil
 	return x.plan(ctx, search, "of a SELECT that finds the same rows")
 }
 

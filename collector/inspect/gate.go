@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/advice"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/indexadvice"
 )
 
 // mostViews bounds the views that are looked into for one statement.
@@ -22,14 +22,14 @@ const mostViews = 50
 // derived tables while they plan, and a read-only transaction does not stop SET GLOBAL, a lock or a wait. It returns
 // the text to send, or why none may be sent. If only some parts stand in the way, x.rest is the statement without them.
 func (x *Explainer) admit(ctx context.Context, text string) (admitted, why string, err error) {
-	text, ok := advice.Unambiguous(text)
+	text, ok := indexadvice.Unambiguous(text)
 	if !ok {
 		return "", "servers could read its comments or quotes in more than one way", nil
 	}
 	if why := unexplainable(text); why != "" {
 		return "", why, nil
 	}
-	if advice.Locks(text) && !x.writes {
+	if indexadvice.Locks(text) && !x.writes {
 		return "", wouldLock, nil
 	}
 	if !x.runsCode {
@@ -37,7 +37,7 @@ func (x *Explainer) admit(ctx context.Context, text string) (admitted, why strin
 		if err != nil {
 			return "", "", err
 		}
-		text, x.withheld = advice.Screen(text, stored)
+		text, x.withheld = indexadvice.Screen(text, stored)
 		if why, err := codeInViews(ctx, x.s, text, x.db, map[ddl.Name]bool{}); why != "" || err != nil {
 			return "", model.Printable(why, 0), err
 		}
@@ -45,7 +45,7 @@ func (x *Explainer) admit(ctx context.Context, text string) (admitted, why strin
 	switch {
 	case len(x.withheld) > 0:
 		why = model.Printable("planning it may run "+humanize.And(x.withheld)+optIn, 0)
-	case advice.Placeholders(text) > 0:
+	case indexadvice.Placeholders(text) > 0:
 		why = "it is a prepared statement with unknown parameters"
 	default:
 		return text, "", nil
@@ -77,7 +77,7 @@ func storedFunctions(ctx context.Context, s *ask.Session, schema string) (names 
 // codeInViews says which view of a text may run code, or "". A view that the account cannot see needs no look: servers
 // refuse to plan it.
 func codeInViews(ctx context.Context, s *ask.Session, text, schema string, seen map[ddl.Name]bool) (why string, err error) {
-	views, err := viewsAmong(ctx, s, advice.PossibleViews(text, schema))
+	views, err := viewsAmong(ctx, s, indexadvice.PossibleViews(text, schema))
 	if err != nil {
 		return "", err
 	}
@@ -86,13 +86,13 @@ func codeInViews(ctx context.Context, s *ask.Session, text, schema string, seen 
 			continue
 		}
 		seen[v.name] = true
-		definition, ok := advice.Unambiguous(v.definition)
-		switch _, parts := advice.Screen(definition, nil); { // servers print the name of a stored function in quotes
+		definition, ok := indexadvice.Unambiguous(v.definition)
+		switch _, parts := indexadvice.Screen(definition, nil); { // servers print the name of a stored function in quotes
 		case v.definition == "":
 			return fmt.Sprintf("the view %s may run functions, and the account lacks SHOW VIEW to find out", v.name), nil
 		case !ok || len(seen) > mostViews:
 			return fmt.Sprintf("the view %s could not be checked for functions%s", v.name, optIn), nil
-		case advice.Locks(definition):
+		case indexadvice.Locks(definition):
 			return wouldLock, nil
 		case len(parts) > 0:
 			return fmt.Sprintf("planning it may run %s in the view %s%s", humanize.And(parts), v.name, optIn), nil

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/scrub"
 )
 
 // Limits of an inspection, besides those in the SQL.

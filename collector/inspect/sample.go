@@ -10,25 +10,25 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/advice"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/indexadvice"
 )
 
 // Bounds on each of the two passes of a sample.
 const (
-	sampleRows  = advice.SampleRuns * advice.RunRows
+	sampleRows  = indexadvice.SampleRuns * indexadvice.RunRows
 	sampleBytes = 16 << 20
 )
 
 // errEngine keeps us from tables whose readers block writers, or reach other servers.
 var errEngine = errors.New("only InnoDB tables are sampled")
 
-func sampleAll(ctx context.Context, s *ask.Session, a *advice.Analysis, tables []*advice.Table) error {
+func sampleAll(ctx context.Context, s *ask.Session, a *indexadvice.Analysis, tables []*indexadvice.Table) error {
 	for _, t := range tables {
 		err := sample(ctx, s, t, a.Wanted(t))
 		if err != nil {
-			t.Sample = advice.Sample{}
+			t.Sample = indexadvice.Sample{}
 			return fmt.Errorf("no sample of %s: %w", t.Name, err)
 		}
 	}
@@ -38,12 +38,12 @@ func sampleAll(ctx context.Context, s *ask.Session, a *advice.Analysis, tables [
 // sampler reads columns of a table. Its statements are made of names from the definition, and nothing of a client's text.
 type sampler struct {
 	s       *ask.Session
-	t       *advice.Table
+	t       *indexadvice.Table
 	columns []string
 	bytes   int64 // of the values in t.Sample: InnoDB reads a long value whole, even for its start
 }
 
-func sample(ctx context.Context, s *ask.Session, t *advice.Table, columns []string) error {
+func sample(ctx context.Context, s *ask.Session, t *indexadvice.Table, columns []string) error {
 	switch {
 	case len(columns) == 0:
 		return nil
@@ -65,7 +65,7 @@ func (r *sampler) fill(ctx context.Context) error {
 	t := r.t
 	var rows int64
 	for asked := int64(1); ; asked = min(asked*20, rows) { // statistics can be far off, so the first rows are measured too
-		t.Sample, r.bytes = advice.Sample{Columns: map[string][]sql.NullString{}}, 0
+		t.Sample, r.bytes = indexadvice.Sample{Columns: map[string][]sql.NullString{}}, 0
 		if err := r.read(ctx, fmt.Sprintf(" LIMIT %d", asked)); err != nil {
 			return err
 		}
@@ -78,9 +78,9 @@ func (r *sampler) fill(ctx context.Context) error {
 	if t.Sample.Whole || len(t.Key()) == 0 || t.Key()[0].Prefix > 0 { // ordering by a prefix would sort the whole table
 		return nil
 	}
-	key, run := t.Key()[0].Column, max(int(rows)/advice.SampleRuns, 1)
+	key, run := t.Key()[0].Column, max(int(rows)/indexadvice.SampleRuns, 1)
 	runs, err := spreadRuns(ctx, r.s, t.Name, quote.Name(key), strings.HasSuffix(t.Definition.Column(key).Type, "int"), int(rows))
-	t.Sample, r.bytes = advice.Sample{Run: run, Columns: map[string][]sql.NullString{}}, 0
+	t.Sample, r.bytes = indexadvice.Sample{Run: run, Columns: map[string][]sql.NullString{}}, 0
 	// Each batch is as large as all before it, so that unexpectedly long values end the sample in time.
 	for done := 0; err == nil && done < len(runs) && r.bytes <= sampleBytes/2; done = 2*done + 1 {
 		err = r.read(ctx, runs[done:min(2*done+1, len(runs))]...)
@@ -92,7 +92,7 @@ func (r *sampler) fill(ctx context.Context) error {
 func (r *sampler) width() int64 {
 	const mostInPage = 8 << 10
 	width := max(r.t.Bytes/max(r.t.Rows, 1), 1)
-	if slices.ContainsFunc(r.columns, func(name string) bool { return advice.IsLong(r.t.Definition.Column(name)) }) {
+	if slices.ContainsFunc(r.columns, func(name string) bool { return indexadvice.IsLong(r.t.Definition.Column(name)) }) {
 		return width
 	}
 	return min(width, mostInPage)
@@ -106,7 +106,7 @@ func (r *sampler) read(ctx context.Context, runs ...string) error {
 		if r.t.Definition.Column(name).Type == "bit" {
 			value += " + 0"
 		}
-		items = append(items, fmt.Sprintf("LEFT(%s, %d), LENGTH(%[1]s)", value, advice.PrefixLength))
+		items = append(items, fmt.Sprintf("LEFT(%s, %d), LENGTH(%[1]s)", value, indexadvice.PrefixLength))
 	}
 	start, into := "(SELECT "+strings.Join(items, ", ")+" FROM "+r.t.Name.SQL(), &r.t.Sample
 	return r.s.Each(ctx, start+strings.Join(runs, ") UNION ALL "+start)+")", 2*len(items), func(row ask.Row) {
@@ -123,7 +123,7 @@ func spreadRuns(ctx context.Context, s *ask.Session, table ddl.Name, key string,
 	var low, stride int64
 	if integer {
 		err = s.Each(ctx, fmt.Sprintf("SELECT MIN(%s), MAX(%[1]s) FROM %s", key, table.SQL()), 2, func(r ask.Row) {
-			low, stride = r.Num(0).V, r.Num(1).V/advice.SampleRuns-r.Num(0).V/advice.SampleRuns
+			low, stride = r.Num(0).V, r.Num(1).V/indexadvice.SampleRuns-r.Num(0).V/indexadvice.SampleRuns
 		})
 	}
 	const run = " ORDER BY %s LIMIT %d"
@@ -131,10 +131,10 @@ func spreadRuns(ctx context.Context, s *ask.Session, table ddl.Name, key string,
 		half := max(rows/2, 1)
 		return []string{fmt.Sprintf(run, key+" DESC", half), fmt.Sprintf(run, key, half)}, err
 	}
-	rows = max(rows/advice.SampleRuns, 1)
+	rows = max(rows/indexadvice.SampleRuns, 1)
 	runs = []string{fmt.Sprintf(run, key+" DESC", rows)} // the newest rows often differ
-	for i := range int64(advice.SampleRuns - 1) {
-		from := low + i*37%(advice.SampleRuns-1)*stride // in an order whose every start is spread too
+	for i := range int64(indexadvice.SampleRuns - 1) {
+		from := low + i*37%(indexadvice.SampleRuns-1)*stride // in an order whose every start is spread too
 		runs = append(runs, fmt.Sprintf(" WHERE %s >= %d AND %[1]s < %[3]d", key, from, from+stride)+fmt.Sprintf(run, key, rows))
 	}
 	return runs, err

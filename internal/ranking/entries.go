@@ -11,7 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/logs/slowlog"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 const (

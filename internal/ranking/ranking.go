@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Ranking is the statements of a period, the costliest first.

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // Demand is what a collector has to read for Snapshots.

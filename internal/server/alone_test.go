@@ -24,7 +24,7 @@ var reserved = []struct {
 	is    func(*ast.File, ast.Node) bool
 	homes []string
 }{
-	{"quote", quotes, []string{"internal/quote/", "settings/snippets.go"}}, // YAML
+	{"quote", quotes, []string{"internal/quote/", "model/settings/snippets.go"}}, // YAML
 	{"dial", dials, []string{"internal/server/dial/"}},
 	{"ask.Dial", func(f *ast.File, n ast.Node) bool { return uses(f, n, dialPackage, "Connect") }, []string{"collector/ask/wire.go"}},
 	{"privilege.Parse", parsesGrants, []string{"internal/server/privilege/"}},

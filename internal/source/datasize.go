@@ -5,17 +5,17 @@ import (
 	"context"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
 )
 
 // DataSize reads the size of the data if a probe limits how long an SST may take.
 func DataSize(driver func(address string) (*mysql.Config, error)) Source {
 	probed := func(n *model.Node) bool { return n.Pod != nil && n.Pod.ProbeLimit > 0 }
-	asked := func(j Job) *model.Node { return lists.Find(lookup.Where(j.Nodes, probed), (*model.Node).Synced) }
+	asked := func(j Job) *model.Node { return lists.Find(model.NodesWhere(j.Nodes, probed), (*model.Node).Synced) }
 	return &Of[model.Num]{
 		ID: "data-size", What: "the size of the data", Grant: "PROCESS", ForCluster: true,
 		Timeout: 5 * time.Second, Decides: true,

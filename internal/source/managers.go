@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // Who manages a server hardly ever changes, but one that recovers it can be suspended at any time.

@@ -7,18 +7,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/backoff"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
 )
 
 // schedule is the state of one source on all nodes.
 type schedule interface {
 	fill(*Scheduler, *model.Snapshot)
 	follow(*Scheduler, *model.Snapshot)
-	reading(*model.Node) clue.Reading
+	reading(*model.Node) model.SourceReading
 	forget(node string)
 }
 
@@ -36,7 +35,7 @@ type scheduleOf[T any] struct {
 
 type entry[T any] struct {
 	value          T
-	last           clue.Reading
+	last           model.SourceReading
 	key            string
 	applies, found bool
 	busy, answered bool
@@ -126,7 +125,7 @@ func (o *scheduleOf[T]) follow(c *Scheduler, s *model.Snapshot) {
 		default:
 			*e = entry[T]{key: e.key, busy: e.busy}
 		}
-		if o.reading(n).State == clue.Pending {
+		if o.reading(n).State == model.Pending {
 			e.awaited = cmp.Or(e.awaited, s.At)
 			s.Pending = s.Pending || s.At.Sub(e.awaited) < o.Wait
 		}
@@ -144,14 +143,14 @@ func (o *scheduleOf[T]) hasFinding(j Job) bool {
 	return false
 }
 
-func (o *scheduleOf[T]) reading(n *model.Node) clue.Reading {
+func (o *scheduleOf[T]) reading(n *model.Node) model.SourceReading {
 	switch e := o.entries[o.place(n)]; {
 	case !e.applies:
-		return clue.Reading{}
+		return model.SourceReading{}
 	case e.answered:
 		return e.last
 	case !e.busy && o.Due != nil: // nothing has called for it yet
-		return clue.Reading{}
+		return model.SourceReading{}
 	}
 	return o.readingOf(ErrPending)
 }
@@ -169,10 +168,10 @@ func (o *scheduleOf[T]) isDue(j Job, e *entry[T]) bool {
 		}
 	}
 	every := o.Every
-	if e.found || e.last.State == clue.Cut {
+	if e.found || e.last.State == model.Cut {
 		every = min(every, whileFound)
 	}
-	if e.last.State == clue.Denied && !e.found { // each refusal is counted by the server, and may be logged
+	if e.last.State == model.Denied && !e.found { // each refusal is counted by the server, and may be logged
 		every = max(every, whileDenied)
 	}
 	if e.failures > 0 {
@@ -214,12 +213,12 @@ func (o *Of[T]) read(ctx context.Context, j Job, value *T) error {
 	return err
 }
 
-func (e *entry[T]) take(value T, r clue.Reading) {
+func (e *entry[T]) take(value T, r model.SourceReading) {
 	r.At = time.Now()
 	e.value, e.last = value, r
 	e.busy, e.answered = false, true
 	e.failures++
-	if r.State != clue.Failed {
+	if r.State != model.Failed {
 		e.failures = 0
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,14 +18,14 @@ type Scheduler struct {
 	background Background
 	starts     []func()
 	// readings are those of the last snapshot, by node. They seldom change, so snapshots share them.
-	readings map[string][]clue.Reading
-	scratch  []clue.Reading
+	readings map[string][]model.SourceReading
+	scratch  []model.SourceReading
 }
 
 // NewScheduler returns a scheduler. Gaps are reported in the order of the sources. It panics if a source that is read
 // lacks its Timeout or its interval, which any test then shows.
 func NewScheduler(sources []Source, background Background) *Scheduler {
-	c := &Scheduler{sources: sources, background: background, readings: map[string][]clue.Reading{}}
+	c := &Scheduler{sources: sources, background: background, readings: map[string][]model.SourceReading{}}
 	for _, source := range sources {
 		c.schedules = append(c.schedules, source.schedule())
 	}
@@ -66,7 +65,7 @@ func (c *Scheduler) Finish(s *model.Snapshot) {
 				continue
 			}
 			c.scratch = append(c.scratch, r)
-			if _, what := c.sources[i].Describe(); r.State != clue.Complete && what != "" {
+			if _, what := c.sources[i].Describe(); r.State != model.Complete && what != "" {
 				gaps[i] = withGap(gaps[i], what, r, n)
 			}
 		}
@@ -79,7 +78,7 @@ func (c *Scheduler) Finish(s *model.Snapshot) {
 }
 
 // withGap leaves out a node that does not answer: a finding says so.
-func withGap(gaps []model.Unseen, what string, r clue.Reading, n *model.Node) []model.Unseen {
+func withGap(gaps []model.Unseen, what string, r model.SourceReading, n *model.Node) []model.Unseen {
 	if !n.Up() {
 		return gaps
 	}

@@ -7,12 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
 )
 
 // bench runs a scheduler for one node. A read ends at the next tick, unless its source is held.
@@ -61,15 +60,15 @@ func counter(id string, err error) *Of[int64] {
 func TestEachOutcomeHasItsStateAndItsPace(t *testing.T) {
 	for _, c := range []struct {
 		err   error
-		state clue.State
+		state model.SourceState
 		grant string
 		reads int64
 	}{
-		{nil, clue.Complete, "", 1},
-		{Cut("half"), clue.Cut, "", 4},
-		{ErrNoHost, clue.Denied, "", 1},
-		{&mysql.MySQLError{Number: 1142}, clue.Denied, "FILE", 1},
-		{io.EOF, clue.Failed, "", 5},
+		{nil, model.Complete, "", 1},
+		{Cut("half"), model.Cut, "", 4},
+		{ErrNoHost, model.Denied, "", 1},
+		{&mysql.MySQLError{Number: 1142}, model.Denied, "FILE", 1},
+		{io.EOF, model.Failed, "", 5},
 	} {
 		s := newBench(t, counter("disks", c.err)).pass(235)
 		if r := s.Nodes[0].Found.Readings[0]; r.State != c.state || r.Grant != c.grant {
@@ -87,7 +86,7 @@ func TestALateSourceDelaysNoOtherAndLeavesAGap(t *testing.T) {
 	if s := b.pass(2); !s.Pending || s.DataSize.V != 1 {
 		t.Errorf("at first: %+v", s)
 	}
-	if s := b.pass(5); s.Pending || !slices.Equal(lookup.Gaps(s), []string{"late"}) {
+	if s := b.pass(5); s.Pending || !slices.Equal(model.Gaps(s), []string{"late"}) {
 		t.Errorf("after its wait: %+v", s)
 	}
 }

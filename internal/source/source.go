@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 )
@@ -69,25 +68,25 @@ func (j Job) Age() time.Duration { return j.At.Sub(j.Began) }
 func Answers(j Job) bool { return j.Node.Up() }
 
 // gapError is an error that knows its state.
-type gapError clue.Reading
+type gapError model.SourceReading
 
 func (e *gapError) Error() string { return e.Why }
 
 // The errors that are no failures.
 var (
 	ErrNotApplicable       = errors.New("not applicable")
-	ErrPending       error = &gapError{State: clue.Pending, Why: "no answer yet"}
+	ErrPending       error = &gapError{State: model.Pending, Why: "no answer yet"}
 	ErrNoHost              = NoHost("no host access")
 )
 
 // NoHost is Denied for a read that host access would allow.
-func NoHost(why string) error { return &gapError{State: clue.Denied, Why: why, NoHost: true} }
+func NoHost(why string) error { return &gapError{State: model.Denied, Why: why, NoHost: true} }
 
 // Cut is the error of a read that has got only a part.
-func Cut(why string) error { return &gapError{State: clue.Cut, Why: why} }
+func Cut(why string) error { return &gapError{State: model.Cut, Why: why} }
 
 // Denied is the error of a read that waiting will not help. The grant may be "".
-func Denied(why, grant string) error { return &gapError{State: clue.Denied, Why: why, Grant: grant} }
+func Denied(why, grant string) error { return &gapError{State: model.Denied, Why: why, Grant: grant} }
 
 // Lacks is Denied for a privilege.
 func Lacks(grant string) error { return Denied("the account lacks "+grant, grant) }
@@ -99,17 +98,17 @@ func IsGap(err error) bool {
 }
 
 // readingOf returns a Reading without a state for a source that does not apply.
-func (o *Of[T]) readingOf(err error) clue.Reading {
+func (o *Of[T]) readingOf(err error) model.SourceReading {
 	switch {
 	case err == nil:
-		return clue.Reading{Source: o.ID, State: clue.Complete}
+		return model.SourceReading{Source: o.ID, State: model.Complete}
 	case errors.Is(err, ErrNotApplicable):
-		return clue.Reading{}
+		return model.SourceReading{}
 	case o.Grant != "" && ask.IsServerError(err, ask.Denied...):
 		err = Lacks(o.Grant)
 	}
 	if gap, ok := errors.AsType[*gapError](err); ok {
-		return clue.Reading{Source: o.ID, State: gap.State, Why: gap.Why, Grant: gap.Grant, NoHost: gap.NoHost}
+		return model.SourceReading{Source: o.ID, State: gap.State, Why: gap.Why, Grant: gap.Grant, NoHost: gap.NoHost}
 	}
-	return clue.Reading{Source: o.ID, State: clue.Failed, Why: model.Printable(err.Error(), 300)}
+	return model.SourceReading{Source: o.ID, State: model.Failed, Why: model.Printable(err.Error(), 300)}
 }

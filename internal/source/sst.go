@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -59,8 +58,8 @@ func Transfers(size func(context.Context, *model.Node, model.Flavour) (int64, er
 				t.SetCopying(model.Copying{Bytes: model.N(work.Done), Whole: model.N(work.Total), Pace: model.R(work.Rate)})
 			case grows:
 				t.SetCopying(told)
-				j.Node.Found.Work = &clue.Work{
-					Phase: clue.Receiving, Done: told.Bytes.V, Total: told.Whole.V, Rate: told.Pace.V,
+				j.Node.Found.Work = &model.NodeWork{
+					Phase: model.Receiving, Done: told.Bytes.V, Total: told.Whole.V, Rate: told.Pace.V,
 					LocksDonor: work != nil && work.LocksDonor, BySize: true,
 				}
 			}
@@ -69,7 +68,7 @@ func Transfers(size func(context.Context, *model.Node, model.Flavour) (int64, er
 }
 
 // isCounted reports whether the programs that receive an SST tell its progress. Sizes miss overwritten files.
-func isCounted(w *clue.Work) bool { return w.In(clue.Receiving) && !w.Unread && !w.BySize }
+func isCounted(w *model.NodeWork) bool { return w.In(model.Receiving) && !w.Unread && !w.BySize }
 
 // sstInto returns the SST that the job's node receives from a known donor, or nil.
 func sstInto(j Job) *model.Transfer {

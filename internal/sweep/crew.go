@@ -11,11 +11,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 const (
@@ -195,7 +194,7 @@ func (c *crew) note(node string, p *pass, state nodeState) {
 
 // sumNodes leaves out the nodes that are down: their clients have moved on.
 func (c *crew) sumNodes(s *model.Snapshot) (all nodeState) {
-	nodes := lookup.Where(c.NodesIn(s), reachable)
+	nodes := model.NodesWhere(c.NodesIn(s), reachable)
 	if len(nodes) == 0 {
 		all.err = errors.New("no node answers")
 	}

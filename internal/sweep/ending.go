@@ -3,9 +3,9 @@ package sweep
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // ending is how a thread's work is ended.
@@ -28,9 +28,9 @@ const (
 // which may be inside one.
 func safeEnding(t *thread) (ending, reason) {
 	switch {
-	case t.call != culprit.NoSign: // the procedure may have committed a part
+	case t.call != overload.NoSign: // the procedure may have committed a part
 		return leftAlone, inCall
-	case commit.Begun(t.Process):
+	case threads.CommitBegun(t.Process):
 		return leftAlone, committing
 	case t.autocommit && t.QueryID.Known && !t.restless:
 		return byQuery, none

@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
@@ -18,9 +17,9 @@ import (
 // leastIdle is how long a connection must have been idle to be closed.
 func (s *Selector) leastIdle() time.Duration {
 	if s.Broad {
-		return max(s.IdleFor, s.IdleForAll, clue.LeastIdle)
+		return max(s.IdleFor, s.IdleForAll, model.LeastIdle)
 	}
-	return max(s.IdleFor, clue.LeastIdle)
+	return max(s.IdleFor, model.LeastIdle)
 }
 
 func (s *Selector) idleStep() string {
@@ -54,7 +53,7 @@ func (v *Survey) addSlotEffects(s *model.Snapshot, p *actions.Plan) {
 func (w *sweeper) freeSlots(ctx context.Context, victims []*thread, out *pass) (failure error) {
 	for _, c := range w.options.Balancers {
 		name := c.Settings().Name
-		var origins []clue.Origin
+		var origins []model.ClientOrigin
 		for _, t := range victims {
 			if t.origin.Balancer == name && t.origin.Stream != "" {
 				origins = append(origins, t.origin)

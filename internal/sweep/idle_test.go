@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -27,7 +26,7 @@ func TestOnlyWhatIsIdleAsLongAsTheFindingSaysIsClosed(t *testing.T) {
 }
 
 func TestFreeSlotsArePromisedOnlyWithAnAdminSocket(t *testing.T) {
-	socket := clue.AtBalancer{ListsSessions: true}
+	socket := model.AtBalancer{ListsSessions: true}
 	for name, c := range map[string]struct {
 		balancer model.Balancer
 		through  string
@@ -41,7 +40,7 @@ func TestFreeSlotsArePromisedOnlyWithAnAdminSocket(t *testing.T) {
 	} {
 		b := c.balancer
 		b.Name, b.Kind, b.Backends = "lb1", model.BalancerHAProxy, []model.Backend{{Node: server.ID}}
-		v := &Survey{Selector: Selector{Nodes: []string{server.ID}}, Origin: clue.Origin{Balancer: c.through}}
+		v := &Survey{Selector: Selector{Nodes: []string{server.ID}}, Origin: model.ClientOrigin{Balancer: c.through}}
 		p := &actions.Plan{}
 		v.addSlotEffects(&model.Snapshot{Nodes: []*model.Node{server}, Balancers: []model.Balancer{b}}, p)
 		warns := len(p.Risks) > 0

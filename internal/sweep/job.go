@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -173,7 +171,7 @@ func (j *Job) noteSettling(s *model.Snapshot, report Report) {
 	if report.Settles && time.Now().After(j.settled) {
 		j.settled = time.Now()
 	}
-	serving := len(lookup.Where(j.NodesIn(s), reachable))
+	serving := len(model.NodesWhere(j.NodesIn(s), reachable))
 	if serving < j.serving {
 		j.settled = time.Now().Add(failover)
 	}
@@ -184,7 +182,7 @@ func (j *Job) noteSettling(s *model.Snapshot, report Report) {
 func (v *Survey) Copies(s *model.Snapshot) (now, before float64) {
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
-	for _, n := range lookup.Where(v.NodesIn(s), reachable) {
+	for _, n := range model.NodesWhere(v.NodesIn(s), reachable) {
 		now += float64(len(v.meterOf(n.ID).running))
 	}
 	return now, v.before.copies
@@ -231,7 +229,7 @@ func Resume(p *actions.Plan) {
 
 // HasQueue reports whether clients wait in a balancer.
 func HasQueue(s *model.Snapshot) bool {
-	waits := func(q clue.Queue) bool { return q.Waiting > 0 || q.Frontend }
+	waits := func(q model.Queue) bool { return q.Waiting > 0 || q.Frontend }
 	isFull := func(b model.Balancer) bool { return slices.ContainsFunc(b.Found.Queues, waits) }
 	return slices.ContainsFunc(s.Balancers, isFull)
 }

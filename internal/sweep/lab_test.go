@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func look(t *testing.T, c *actiontest.Console) *Survey {
@@ -75,16 +75,16 @@ func TestTheSignsOfACallHoldOnARealServer(t *testing.T) {
 	}
 	for _, one := range []struct {
 		account, statement, beside string
-		want                       culprit.Sign
+		want                       overload.Sign
 	}{
-		{"blind", "SELECT app.pause() FROM app.t", "", culprit.NoSign}, // before the first CALL
-		{"dba", "CALL app.variable(1)", "", culprit.SignVariable},
-		{"dba", "CALL app.constant()", "", culprit.SignBody},
-		{"blind", "CALL app.constant()", "", culprit.SignRate},
-		{"blind", "CALL app.definer()", "", culprit.SignDefiner},
-		{"blind", body("plain"), "", culprit.SignUnread},
-		{"dba", body("plain"), "CALL app.constant()", culprit.NoSign},
-		{"dba", "SELECT app.pause() FROM app.t", "CALL app.constant()", culprit.NoSign},
+		{"blind", "SELECT app.pause() FROM app.t", "", overload.NoSign}, // before the first CALL
+		{"dba", "CALL app.variable(1)", "", overload.SignVariable},
+		{"dba", "CALL app.constant()", "", overload.SignBody},
+		{"blind", "CALL app.constant()", "", overload.SignRate},
+		{"blind", "CALL app.definer()", "", overload.SignDefiner},
+		{"blind", body("plain"), "", overload.SignUnread},
+		{"dba", body("plain"), "CALL app.constant()", overload.NoSign},
+		{"dba", "SELECT app.pause() FROM app.t", "CALL app.constant()", overload.NoSign},
 	} {
 		t.Run(one.account+" "+one.statement, func(t *testing.T) {
 			send := func(sql string) func() {

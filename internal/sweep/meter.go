@@ -7,10 +7,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // The service is measured over at most measuredOver, and at least leastMeasured.
@@ -40,7 +39,7 @@ func (r *reader) readCounters(ctx context.Context) (*counters, error) {
 	limit := cmp.Or(judge.MaxConnections(r.node), r.session.Server.MaxConnections.V)
 	c := &counters{
 		reads:   of["Com_select"] + of["Qcache_hits"] - cost.OwnSelects(r.session.Server.UUID).Load(),
-		commits: of["wsrep_local_commits"], refused: lookup.RefusedLogins(r.node.Sample, &logins),
+		commits: of["wsrep_local_commits"], refused: model.RefusedLogins(r.node.Sample, &logins),
 		connections: of["Threads_connected"], full: limit > 0 && of["Threads_connected"] >= limit,
 	}
 	if r.node.WithoutGalera() { // no counter has its commits, and so its writes stand in

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // observer is what the passes of a survey have seen: first while the person reads the plan, and then during its run.
@@ -60,7 +60,7 @@ func (v *Survey) Others() []string {
 
 func (v *Survey) noteOther(t *thread) {
 	const mostForms = 100
-	usesData := commit.Begun(t.Process) || len(sqltext.Tables(t.form)) > 0
+	usesData := threads.CommitBegun(t.Process) || len(sqltext.Tables(t.form)) > 0
 	if t.User != v.User || !usesData || sqltext.IsMonitoring(t.form) {
 		return
 	}

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/procedures"
+	"github.com/galeratop/galeratop/model"
 )
 
 // sweeper reads one node, chooses among its threads, and kills them.
@@ -138,4 +138,4 @@ func (w *sweeper) choose(due []*thread, out *pass) (victims []*thread) {
 	return victims
 }
 
-func (w *sweeper) ordersKills() bool { return reachable(w.node) && lookup.OrdersKills(w.node) }
+func (w *sweeper) ordersKills() bool { return reachable(w.node) && model.OrdersKills(w.node) }

@@ -10,12 +10,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Pick is a thread that a person or a watch rule has chosen, and what has become of its kill.
@@ -47,7 +47,7 @@ type Picks struct {
 	// Closes asks to end their connections, whatever they run by then.
 	Closes bool
 	// Rule, if set, is the watch rule that they must still match.
-	Rule *terms.Filter
+	Rule *threadfilter.Filter
 }
 
 // picked is the policy for Picks.
@@ -70,7 +70,7 @@ func (all *picked) decide(_ *reading, t *thread) (ending, reason) {
 	switch pick := all.open[t.ID]; {
 	case pick.Protected(t.Process, t.Node.Sample) != "":
 		return leftAlone, protected
-	case pick.Guarded && all.Closes && t.call != culprit.NoSign:
+	case pick.Guarded && all.Closes && t.call != overload.NoSign:
 		return leftAlone, inCall
 	case all.Closes:
 		return byConnection, none

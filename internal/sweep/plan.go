@@ -7,14 +7,12 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/model/overload"
 )
 
 // codeOrderedKills refuses repeated kills on a release that replicates each.
@@ -25,8 +23,8 @@ const CodeInCall = "inside-procedure"
 
 func init() {
 	actions.Register(
-		&actions.Action{ID: clue.StopStatement, Independent: true, Concurrent: true, Replan: Unchanged, Execute: execute},
-		&actions.Action{ID: clue.CloseIdle, Independent: true, Concurrent: true, Replan: Unchanged, Execute: execute},
+		&actions.Action{ID: model.StopStatement, Independent: true, Concurrent: true, Replan: Unchanged, Execute: execute},
+		&actions.Action{ID: model.CloseIdle, Independent: true, Concurrent: true, Replan: Unchanged, Execute: execute},
 	)
 }
 
@@ -38,10 +36,10 @@ func Unchanged(_ *model.Snapshot, _ actions.Session, p *actions.Plan, _ int) *ac
 // Plan returns the plan to kill what the selector covers.
 func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
 	p, kills := v.NewPlan(s, session), v.kills(order)
-	p.Action, p.Subject, p.Title = clue.StopStatement, kills, v.title()+" on "+v.NodeNames(s)
-	risk.Add(p, Dangers(v.NodesIn(s), culprit.NoSign, false)...)
+	p.Action, p.Subject, p.Title = model.StopStatement, kills, v.title()+" on "+v.NodeNames(s)
+	risk.Add(p, Dangers(v.NodesIn(s), overload.NoSign, false)...)
 	if v.Idle {
-		p.Action = clue.CloseIdle
+		p.Action = model.CloseIdle
 		p.Steps = []actions.Step{v.Step(s, v.idleStep())}
 		v.addIdleEffects(p)
 		v.addSlotEffects(s, p)
@@ -79,7 +77,7 @@ func (v *Survey) MayBroaden() bool { return v.Idle || v.MostAutocommit || v.most
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {
-	return !slices.ContainsFunc(v.NodesIn(s), lookup.OrdersKills)
+	return !slices.ContainsFunc(v.NodesIn(s), model.OrdersKills)
 }
 
 func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
@@ -91,7 +89,7 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
 		const text = "the idle connections may have a transaction or a lock. Kill them in the Queries pane, " +
 			"which shows what that rolls back"
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, text))
-	case v.Call != culprit.NoSign && v.victims == 0:
+	case v.Call != overload.NoSign && v.victims == 0:
 		const text = "it may run inside a stored procedure (%s), which a kill would end halfway. Find its index"
 		p.Reject(actions.NewRefusal(CodeInCall, fmt.Sprintf(text, v.Call)))
 	case order.Lasts > 0 && !v.MayRepeat(s):
@@ -106,7 +104,7 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
 const inOrder = "this release of MariaDB runs each KILL in total order (MDEV-29293), which pauses all commits"
 
 // Dangers returns the worst risks of any plan that kills on some nodes. call is the sign that a victim shows, if any.
-func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []string) {
+func Dangers(nodes []*model.Node, call overload.Sign, closes bool) (lines []string) {
 	const (
 		halves = "The statement may run inside a stored procedure (%s). The CALL then ends halfway, and its " +
 			"client can commit that half."
@@ -114,12 +112,12 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 			"the CALL again, and repeat what it has committed."
 	)
 	switch {
-	case call != culprit.NoSign && closes:
+	case call != overload.NoSign && closes:
 		lines = append(lines, fmt.Sprintf(repeats, call))
-	case call != culprit.NoSign:
+	case call != overload.NoSign:
 		lines = append(lines, fmt.Sprintf(halves, call))
 	}
-	if slices.ContainsFunc(nodes, lookup.OrdersKills) {
+	if slices.ContainsFunc(nodes, model.OrdersKills) {
 		lines = append(lines, humanize.Join(inOrder, "Behind a blocked applier, the KILL may end nothing."))
 	}
 	return lines

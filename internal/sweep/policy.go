@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // policy tells the sweeper of one node what to kill.

@@ -13,16 +13,15 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/innodb"
 	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/internal/server/sampled"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/scrub"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Patience bounds one pass over a node, which may be slow, far away and full.
@@ -34,8 +33,8 @@ const innoDBCache = 100 * time.Millisecond
 // thread is a row of the process list. Unless the selector has a typed filter, its LongQuery still has its secrets.
 type thread struct {
 	threads.Thread
-	form   string      // "" if the statement was not read to its end
-	origin clue.Origin // set for an idle connection that comes through a balancer
+	form   string             // "" if the statement was not read to its end
+	origin model.ClientOrigin // set for an idle connection that comes through a balancer
 	examined
 	// restless is true if its statement keeps taking new query IDs, as one does that calls a stored function.
 	restless bool
@@ -53,11 +52,11 @@ type examined struct {
 	// autocommit is true if it is proved to be a SELECT outside any transaction. unsorted is true if it is too new for
 	// that proof.
 	autocommit, unsorted bool
-	call                 culprit.Sign
+	call                 overload.Sign
 }
 
 // reads reports whether the statement is a SELECT.
-func (t *thread) reads() bool { return culprit.Selects.MatchString(t.form) }
+func (t *thread) reads() bool { return overload.Selects.MatchString(t.form) }
 
 // reading is what a node's threads do.
 type reading struct {
@@ -76,8 +75,8 @@ type reader struct {
 
 	forms        sqltext.Forms
 	transactions *model.Transactions
-	origins      map[string]clue.Origin
-	procedures   *clue.Procedures
+	origins      map[string]model.ClientOrigin
+	procedures   *model.Procedures
 	// Those three were last asked for at these times.
 	transactionsAt, originsAt, proceduresAt time.Time
 	// listRead is when we last read INNODB_TRX. InnoDB caches that list, and has made it at listMade or later.
@@ -299,7 +298,7 @@ func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures pr
 		procedures.AddProxied(ctx, r.procedures, r.options.Balancers)
 		r.proceduresAt = time.Now()
 	}
-	calls := culprit.CallsAmong(r.procedures, running)
+	calls := overload.CallsAmong(r.procedures, running)
 	for i := range read.threads {
 		read.threads[i].call = calls.Sign(&running[i])
 	}

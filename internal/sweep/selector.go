@@ -15,23 +15,22 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threadfilter"
 )
 
 // Selector says which threads may be killed. Unless a person has typed a Filter, one is built from the other fields.
 type Selector struct {
-	Filter *terms.Filter
+	Filter *threadfilter.Filter
 
 	User  string
 	Form  string // the normal form of a whole statement
 	Table string // if set, all slow SELECTs on this table take the place of Form
 	Idle  bool   // connections that are idle and have no transaction take the place of Form
 	Host  string // the client host of the idle connections; Look finds the one that leaks
-	// IdleFor and IdleForAll are those of the finding's clue.Blame.
+	// IdleFor and IdleForAll are those of the finding's model.Blame.
 	IdleFor, IdleForAll time.Duration
 
 	// Broad also takes what is spared at first: the copies inside a transaction, or the idle connections of all hosts.
@@ -57,7 +56,7 @@ func (s *Selector) expression() string {
 	case s.Idle:
 		return user + " command=Sleep"
 	case s.Table != "":
-		reads := " shape:" + quoted(culprit.Selects.String()) + " !shape:" + quoted(culprit.Locks.String())
+		reads := " shape:" + quoted(overload.Selects.String()) + " !shape:" + quoted(overload.Locks.String())
 		return user + " table=" + quoted(s.Table) + reads
 	}
 	return user + " shape=" + quoted(s.Form)
@@ -76,7 +75,7 @@ func (s *Selector) Includes(hint *Selector) bool {
 	case s.Idle:
 		return s.Broad || hint.Host == "" || hint.Host == s.Host
 	case s.Table != "":
-		return s.Table == cmp.Or(hint.Table, culprit.Table(hint.Form))
+		return s.Table == cmp.Or(hint.Table, overload.Table(hint.Form))
 	}
 	return hint.Table == "" && rule.SameForm(s.Form, hint.Form)
 }
@@ -95,12 +94,12 @@ func (s *Selector) NodesIn(in *model.Snapshot) []*model.Node {
 	members := in.Members()
 	isMember := func(n *model.Node) bool { return !n.WithoutGalera() && members.Node(n.ID) != nil }
 	wholeCluster := slices.ContainsFunc(s.Busy(in), isMember)
-	return lookup.Where(in.Nodes, func(n *model.Node) bool {
+	return model.NodesWhere(in.Nodes, func(n *model.Node) bool {
 		return n.Sample != nil && (slices.Contains(s.Nodes, n.ID) || (wholeCluster && isMember(n)))
 	})
 }
 
 // Busy returns the nodes on which the load was seen.
 func (s *Selector) Busy(in *model.Snapshot) []*model.Node {
-	return lookup.Where(in.Nodes, func(n *model.Node) bool { return n.Sample != nil && slices.Contains(s.Nodes, n.ID) })
+	return model.NodesWhere(in.Nodes, func(n *model.Node) bool { return n.Sample != nil && slices.Contains(s.Nodes, n.ID) })
 }

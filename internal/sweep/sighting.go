@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Sighting is a thread as it was seen at one time.
@@ -51,7 +51,7 @@ func (s Sighting) isRestless(now *model.Process, read time.Time) bool {
 // Forgot reports whether a routine has gone on to its next step, although the server accepted a KILL QUERY at that
 // time. MariaDB loses a KILL that arrives just as a step ends.
 func (s Sighting) Forgot(now *model.Process, read time.Time) bool {
-	return read.Sub(s.At) >= time.Second && s.isRestless(now, read) && !commit.Begun(now)
+	return read.Sub(s.At) >= time.Second && s.isRestless(now, read) && !threads.CommitBegun(now)
 }
 
 // Mismatch returns why a newer row no longer shows what was picked, or nil. The text is a draft; see package mark.

@@ -11,16 +11,14 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/server/procedures"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/scrub"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Survey is a selector with what it covered a moment ago.
@@ -33,11 +31,11 @@ type Survey struct {
 	// Example is one copy with its values. Its Process is nil if there was none.
 	Example threads.Thread
 	// Origin is set if the idle connections of Host come through a balancer.
-	Origin clue.Origin
+	Origin model.ClientOrigin
 	// Recurs is true if the copies are young, so that new ones would take their place.
 	Recurs bool
 	// Call is set if most copies show a sign of running inside a CALL.
-	Call culprit.Sign
+	Call overload.Sign
 	// Writes is true if a copy is no SELECT, or most are inside a CALL. The statement may then commit by itself.
 	Writes bool
 	// MostAutocommit is true if most copies are SELECTs outside a transaction.
@@ -49,7 +47,7 @@ type Survey struct {
 	// Connections counts those of the account, and Cores those of the smallest node; 0 if unknown.
 	Connections, Cores int
 
-	terms              *terms.Filter
+	terms              *threadfilter.Filter
 	mostInTransactions bool // of the SELECTs
 	// unread says why nodes were not read, and originsErr why a balancer was not.
 	unread     []error
@@ -141,7 +139,7 @@ func (s *Selector) suggests(t *thread) bool {
 	case t.form == "" || !t.Active():
 		return false
 	case s.Table != "":
-		return culprit.Table(t.form) == s.Table
+		return overload.Table(t.form) == s.Table
 	case cut || start == "":
 		return strings.HasPrefix(t.form, start)
 	}
@@ -165,7 +163,7 @@ func surveyOf(hint Selector, visits []*visit) *Survey {
 		v.complete(all)
 	}
 	var err error
-	if v.terms, err = terms.Parse(v.expression()); err != nil {
+	if v.terms, err = threadfilter.Parse(v.expression()); err != nil {
 		v.unread = append(v.unread, err)
 	}
 	v.describe(slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(nil, t) }))
@@ -182,7 +180,7 @@ func surveyOf(hint Selector, visits []*visit) *Survey {
 func (v *Survey) complete(all []*thread) {
 	type choice struct{ user, form string }
 	counts, best := map[choice]int{}, choice{v.User, v.Form}
-	hosts, origins := map[string]int{}, map[string]clue.Origin{}
+	hosts, origins := map[string]int{}, map[string]model.ClientOrigin{}
 	for _, t := range all {
 		if !v.suggests(t) {
 			continue
@@ -197,17 +195,17 @@ func (v *Survey) complete(all []*thread) {
 	}
 	v.User, v.Form = best.user, best.form
 	if v.Idle {
-		v.Host = cmp.Or(v.Host, culprit.LeakingHost(hosts))
+		v.Host = cmp.Or(v.Host, overload.LeakingHost(hosts))
 		v.Origin = origins[v.Host]
 		return
 	}
-	table, onTable := culprit.Table(v.Form), 0
+	table, onTable := overload.Table(v.Form), 0
 	for _, t := range all {
-		if t.User == v.User && t.Time >= LeastSlow && culprit.Table(t.form) == table {
+		if t.User == v.User && t.Time >= LeastSlow && overload.Table(t.form) == table {
 			onTable++
 		}
 	}
-	if culprit.IsSpread(counts[best], onTable) {
+	if overload.IsSpread(counts[best], onTable) {
 		v.Related = table
 	}
 	if v.Together {
@@ -223,7 +221,7 @@ func (v *Survey) describe(copies []*thread) {
 	shapes, transactions, calls := map[string]int{}, map[model.Flag]int{}, 0
 	for _, t := range copies {
 		transactions[t.inTransaction]++
-		if t.call != culprit.NoSign {
+		if t.call != overload.NoSign {
 			v.Call, calls = t.call, calls+1
 		}
 		shapes[cmp.Or(t.form, sqltext.Normalise(t.Query))]++
@@ -232,9 +230,9 @@ func (v *Survey) describe(copies []*thread) {
 		v.price.unknown = v.price.unknown || !t.written.Known
 	}
 	if 2*calls < len(copies) {
-		v.Call = culprit.NoSign
+		v.Call = overload.NoSign
 	}
-	v.Writes = v.Writes || v.Call != culprit.NoSign
+	v.Writes = v.Writes || v.Call != overload.NoSign
 	if v.Filter == nil && !v.Writes { // a filter is the person's own choice of threads
 		v.MostAutocommit = transactions[model.Off] > transactions[model.On]
 		v.mostInTransactions = !v.MostAutocommit && transactions[model.On] > 0
@@ -243,12 +241,12 @@ func (v *Survey) describe(copies []*thread) {
 		return cmp.Or(cmp.Compare(a.written.V, b.written.V), cmp.Compare(a.Time, b.Time))
 	})
 	median := copies[(len(copies)-1)/2]
-	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < culprit.Young, median.written.V
+	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < overload.Young, median.written.V
 	if median.form != "" {
 		v.Example = median.Bare()
 		query := scrub.Statement(median.LongQuery, textLimit(median.Node))
-		if median.call != culprit.NoSign {
-			query = culprit.OutsideRoutine(query)
+		if median.call != overload.NoSign {
+			query = overload.OutsideRoutine(query)
 		}
 		v.Example.Query, v.Example.LongQuery = query, ""
 	}
@@ -283,7 +281,7 @@ func (v *Survey) countOn(one *visit, busy bool) {
 			v.noteOther(t)
 		}
 	}
-	if cores := int(lookup.Cores(one.node)); busy {
+	if cores := int(model.Cores(one.node)); busy {
 		v.Nodes, v.Cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.Cores, cores), cores)
 	}
 }

@@ -13,13 +13,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestMain(m *testing.M) { actiontest.Main(m) }
@@ -68,7 +68,7 @@ func pickOf(t thread, guarded, closes bool) *picked {
 func TestOnlyAPersonsPickGivesAnErrorToAStatementThatMayHaveATransaction(t *testing.T) {
 	proved := with(runs("id = 1"), func(t *thread) { t.inTransaction, t.autocommit = model.Off, true })
 	change := func(f func(*thread)) thread { return with(proved, f) }
-	everything, _ := terms.Parse("user=web")
+	everything, _ := threadfilter.Parse("user=web")
 	for name, c := range map[string]struct {
 		thread thread
 		want   string
@@ -80,7 +80,7 @@ func TestOnlyAPersonsPickGivesAnErrorToAStatementThatMayHaveATransaction(t *test
 		"a write":                    {listed("Query", "UPDATE orders SET v = 1"), connection},
 		"the server has no query ID": {change(func(t *thread) { t.QueryID = model.Num{} }), connection},
 		"in a stored function":       {change(func(t *thread) { t.restless = true }), connection},
-		"in a CALL":                  {change(func(t *thread) { t.call = culprit.SignBody }), spared},
+		"in a CALL":                  {change(func(t *thread) { t.call = overload.SignBody }), spared},
 		"in its commit":              {change(func(t *thread) { t.State = "Commit" }), spared},
 	} {
 		copies := surveyed(Selector{Form: c.thread.form, Broad: true}, c.thread)

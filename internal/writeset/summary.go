@@ -11,8 +11,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Summary adds up transactions in bounded memory. It has no values.

@@ -6,18 +6,18 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/internal/schema/advice"
-	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/report/servers"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Plans adds an EXPLAIN plan and index advice to each query that is running in the snapshot. A digest has no literals and cannot be
 // explained. Nobody has asked for these plans, so a server that EXPLAIN can crash gets none, not even for comparison.
 func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, queries []servers.Query) {
 	asked := map[int]bool{}
-	fragile := func(n *model.Node) bool { return n.Up() && hazard.InExplain(&n.Sample.Server) }
+	fragile := func(n *model.Node) bool { return n.Up() && dialect.CrashesInExplain(&n.Sample.Server) }
 	others := slices.DeleteFunc(slices.Clone(s.Members().Nodes), fragile)
 	for _, n := range s.Nodes {
 		if !n.Up() || fragile(n) {
@@ -30,7 +30,7 @@ func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, querie
 				continue
 			}
 			asked[i] = true
-			found, err := by.Advise(ctx, advice.Question{Node: n, Others: others, Process: p})
+			found, err := by.Advise(ctx, indexadvice.Question{Node: n, Others: others, Process: p})
 			if err != nil {
 				continue
 			}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/report/servers"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
 func TestNoPlanIsAskedOfAReleaseThatExplainCanCrash(t *testing.T) {

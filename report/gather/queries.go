@@ -8,10 +8,10 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/servers"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
 const maxQueries = 20

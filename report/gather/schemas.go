@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
@@ -30,7 +29,7 @@ type Survey struct {
 	// Done holds the completed schemas by name. Those present before Run are not read again.
 	Done map[string]*report.Checked
 	// Shares are those of headroom in config.toml.
-	Shares clue.Shares
+	Shares model.Shares
 
 	common  schema.Scope  // shared by all schemas
 	usage   usage         // of all schemas

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
@@ -25,7 +24,7 @@ type Scope struct {
 	MariaDB        bool
 	Replayed       []string                       // engines besides InnoDB, in lower case, whose statements all servers replicate
 	Account        func(user, host string) string // formats an account name; nil leaves it unchanged
-	Shares         clue.Shares                    // at which the site calls a resource nearly used up
+	Shares         model.Shares                   // at which the site calls a resource nearly used up
 
 	OnMySQL          Copy            // the schema on a MySQL server that may move to MariaDB; empty without one
 	TargetCollations map[string]bool // which of MySQL 8's collations that MariaDB has; nil if none was asked

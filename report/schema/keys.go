@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
@@ -92,7 +91,7 @@ func (x *Index) list() string {
 // Fractions of the ID range in use that raise a warning and a critical finding.
 const (
 	manyIDs = 0.75
-	fewLeft = clue.TightShare
+	fewLeft = model.TightShare
 )
 
 // counter returns the AUTO_INCREMENT column with its next and maximum value, or nil.
@@ -102,7 +101,7 @@ func (t *Table) counter() (c *Column, used, most float64) {
 		return nil, 0, 0
 	}
 	c = &t.Columns[i]
-	if most = clue.LargestID(c.Type); most == 0 {
+	if most = model.LargestID(c.Type); most == 0 {
 		return nil, 0, 0
 	}
 	return c, float64(uint64(t.NextID.V)), most //nolint:gosec // servers count up to 2^64
@@ -125,7 +124,7 @@ func (t *Table) NearlyExhausted() *Column {
 
 func idsRunOut(s *indexedScope, t *Table) []fault {
 	c, used, most := t.counter()
-	warnsAt := cmp.Or(s.Shares[clue.IDs], manyIDs)
+	warnsAt := cmp.Or(s.Shares[model.AutoIDs], manyIDs)
 	if c == nil || used < warnsAt*most {
 		return nil
 	}
@@ -133,7 +132,7 @@ func idsRunOut(s *indexedScope, t *Table) []fault {
 	f := fault{
 		Object: t.Name,
 		Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left",
-			humanize.Percent(min(used/most, 1)), s.qualified(t.Name), clue.Amount(max(most-used, 0)/float64(stride))),
+			humanize.Percent(min(used/most, 1)), s.qualified(t.Name), model.Amount(max(most-used, 0)/float64(stride))),
 		Evidence: []model.Evidence{
 			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Text()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", humanize.Int(stride)),
 		},

@@ -5,17 +5,17 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/redundant"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/report/check"
 )
 
 func (x *Index) replaces(other *Index) bool { return x.outline().Replaces(other.outline()) }
 
-func (x *Index) outline() *redundant.Index {
-	out := &redundant.Index{Primary: x.Name == primary, Unique: x.Unique, Hidden: x.Hidden, Kind: x.Kind}
+func (x *Index) outline() *ddl.IndexShape {
+	out := &ddl.IndexShape{Primary: x.Name == primary, Unique: x.Unique, Hidden: x.Hidden, Kind: x.Kind}
 	for _, p := range x.Parts {
-		out.Parts = append(out.Parts, redundant.Part{Column: p.Column, Expr: p.Expr, Prefix: p.Prefix, Descending: p.Descending})
+		out.Parts = append(out.Parts, ddl.ShapePart{Column: p.Column, Expr: p.Expr, Prefix: p.Prefix, Descending: p.Descending})
 	}
 	return out
 }

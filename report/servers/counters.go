@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/check"
@@ -25,7 +24,7 @@ type Server struct {
 	Host      *host.Capacity                 // nil: not read
 	Manager   model.ManagerKind              // "" if unknown
 	MinUptime time.Duration                  // before averages are used; 0 means an hour
-	Shares    clue.Shares                    // at which the site calls a resource nearly used up
+	Shares    model.Shares                   // at which the site calls a resource nearly used up
 }
 
 // Checks lists all server checks.
@@ -83,7 +82,7 @@ var limitChecks = []scan{
 			ID: "connections-peak", Name: "Servers that nearly ran out of connections", Level: model.LevelWarning,
 			Why: "At the limit, new clients are rejected, and when a node fails, the others get its clients too.",
 		},
-		Find: limit(clue.Connections, []string{"Max_used_connections"}, "max_connections", "connections",
+		Find: limit(model.Connections, []string{"Max_used_connections"}, "max_connections", "connections",
 			"Raise max_connections, or limit the application's connection pool."),
 	},
 	{
@@ -91,19 +90,19 @@ var limitChecks = []scan{
 			ID: "files-peak", Name: "Servers that nearly ran out of open files", Level: model.LevelWarning,
 			Why: "At the limit, no more tables can be opened, and statements fail on this node only: the group may expel it.",
 		},
-		Find: limit(clue.Descriptors, clue.DescriptorCounters, "open_files_limit", "open files",
+		Find: limit(model.Descriptors, model.DescriptorCounters, "open_files_limit", "open files",
 			"Raise LimitNOFILE in the service unit and open_files_limit, and restart the server."),
 	},
 }
 
 // limit compares a sum of counters with the setting that limits it.
-func limit(of clue.Resource, status []string, variable, what, do string) func(*Server) []fault {
+func limit(of model.Resource, status []string, variable, what, do string) func(*Server) []fault {
 	return func(s *Server) []fault {
 		used, most := s.status(strings.ToLower(status[0])), s.variable(variable)
 		for _, name := range status[1:] {
 			used.V += s.status(strings.ToLower(name)).V
 		}
-		room := clue.Limit{Used: used.V, Most: most.V, WarnsAt: s.Shares[of]}
+		room := model.ResourceLimit{Used: used.V, Most: most.V, WarnsAt: s.Shares[of]}
 		if !used.Known || most.V <= 0 || !room.Tight() {
 			return nil
 		}

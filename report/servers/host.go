@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/galeratop/galeratop/diagnosis/configuration"
-	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
 	"github.com/galeratop/galeratop/report/check"
 )
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 )
 
 func TestAPastBeforeTheGraphsHasNoBars(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )

@@ -5,7 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -64,7 +63,7 @@ func (e *Env) LimitedChecks(width int) []string {
 		return nil
 	}
 	p := e.FindingPage(width, false).Heading("Limited checks")
-	for _, u := range lookup.GapsByReason(e.Snap) {
+	for _, u := range model.GapsByReason(e.Snap) {
 		p.Bullets(e.St.Text, "galeratop cannot check "+u.What+": "+u.Why+".")
 	}
 	p.Bullets(e.St.Dim, "galeratop doctor says how to close each gap.")

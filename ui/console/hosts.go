@@ -4,9 +4,9 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -123,7 +123,7 @@ func (s *Console) HostChoices(node string) []actions.NodeChoice {
 
 // Reading returns the text to show while a read is in progress.
 func (*HostReadings) Reading(now *model.Snapshot, node string, all bool) string {
-	name := lookup.NameOf(now, node)
+	name := model.NameOf(now, node)
 	if all {
 		return "reading the hosts of all nodes, " + name + " first"
 	}

@@ -1,9 +1,9 @@
 package console
 
 import (
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // Memory is everything that the panes accumulate from successive snapshots, live or replayed.

@@ -6,14 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/around/backup"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/backup"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -30,7 +29,7 @@ func (c Condition) String() string { return c.Symbol + " " + c.Word }
 // Condition returns a node's state. Reachability takes precedence, then group membership, then the wsrep state.
 func (e *Env) Condition(n *model.Node) Condition {
 	level := e.conditionOf
-	if progress.Explains(n) && !n.Found.Work.In(clue.Receiving) { // a transfer has its own word
+	if progress.Explains(n) && !n.Found.Work.In(model.Receiving) { // a transfer has its own word
 		return level(model.LevelWarning, e.G.Connecting, string(n.Found.Work.Phase))
 	}
 	if n.Link != model.LinkUp {
@@ -58,7 +57,7 @@ func (e *Env) inGroup(n *model.Node) Condition {
 	switch {
 	case s.InPrimary() && s.State() == model.StateUnknown:
 		return level(model.LevelCritical, e.G.Down, "wsrep off")
-	case judge.IsUnawares(n), judge.StandingOf(n).Place == clue.Evicted:
+	case judge.IsUnawares(n), judge.StandingOf(n).Place == model.Evicted:
 		return level(model.LevelCritical, e.G.Down, string(judge.StandingOf(n).Place))
 	case s.State() == model.StateInconsistent:
 		return level(model.LevelCritical, symbol, "Inconsistent")
@@ -125,7 +124,7 @@ func (e *Env) synced(n *model.Node) Condition {
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], "Synced, "+rule.ByID("drained").Label)
 	}
-	if n.Found.Work.In(clue.Warming) {
+	if n.Found.Work.In(model.Warming) {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, warming")
 	}
 	if backup.Running(n) {

@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/server/counters"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/table"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -80,7 +80,7 @@ func (m *actionPrompt) moveChoice(k string) {
 
 func (m *actionPrompt) Body(s *console.Console, width, _ int) []string {
 	e := &s.Env
-	name := lookup.NameOf(s.Present(), m.node)
+	name := model.NameOf(s.Present(), m.node)
 	note := "current value unknown"
 	if m.question.Current != "" {
 		note = "now " + m.question.Current

@@ -12,11 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -31,10 +30,10 @@ var killActions = map[string]struct {
 
 // overloadActions names the remedies that aim at a statement or an account.
 var overloadActions = map[string]string{
-	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
-	clue.FindIndex: "find its index", clue.JustExplain: "find its index", clue.LiftLimit: "lift the limit",
-	clue.RefuseStatement: "hold the statement back in ProxySQL", clue.RemoveQueryRule: "remove the rule",
-	clue.RaiseConnections: "raise max_connections",
+	model.StopStatement: "kill the statement", model.CloseIdle: "close the idle connections",
+	model.FindIndex: "find its index", model.JustExplain: "find its index", model.LiftLimit: "lift the limit",
+	model.RefuseStatement: "hold the statement back in ProxySQL", model.RemoveQueryRule: "remove the rule",
+	model.RaiseConnections: "raise max_connections",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
@@ -61,7 +60,7 @@ func RemedyName(s *console.Console, f *model.Finding) string {
 	switch kill, kills := killActions[f.Action]; {
 	case kills && len(f.Blame.Threads) > 1:
 		return "end the backup on " + n.Name
-	case f.Action == clue.ListLocks:
+	case f.Action == model.ListLocks:
 		return "have " + n.Name + " list its locks"
 	case kills && f.Rivals != nil:
 		return fmt.Sprintf("as a guess, %s thread %d on %s", kill.name, f.Thread, n.Name)
@@ -81,15 +80,15 @@ func Remedy(s *console.Console, f *model.Finding) {
 		s.Notify("galeratop has no action for this")
 	case why != "" && !storm.HelpsReadOnly(s.Present(), f):
 		s.Notify(RemedyName(s, f) + ": " + why)
-	case f.Action == plugin.Action && len(sweeps(s)) > 0: // the statements that fail are those that we kill
+	case f.Action == dialect.TraceAction && len(sweeps(s)) > 0: // the statements that fail are those that we kill
 		s.Mode = &RunMode{Run: sweeps(s)[0], Under: s.Mode}
 	case kills:
 		killThreads(s, n, append([]uint64{f.Thread}, f.Blame.Threads...), kill.kind)
-	case f.Action == clue.RemoveQueryRule:
+	case f.Action == model.RemoveQueryRule:
 		removeQueryRule(s, f.Blame.QueryRule)
-	case f.Action == clue.LiftLimit:
+	case f.Action == model.LiftLimit:
 		liftLimit(s, n, f.Blame.User)
-	case f.Action == clue.RaiseConnections:
+	case f.Action == model.RaiseConnections:
 		raiseConnections(s, n, f.Blame.MaxConnections)
 	case overloadActions[f.Action] != "":
 		relieve(s, f)
@@ -102,7 +101,7 @@ func Remedy(s *console.Console, f *model.Finding) {
 func relieve(s *console.Console, f *model.Finding) {
 	hint := sweep.Selector{
 		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Host: f.Blame.Host,
-		Idle: f.Action == clue.CloseIdle, Nodes: f.Nodes, Together: true,
+		Idle: f.Action == model.CloseIdle, Nodes: f.Nodes, Together: true,
 		IdleFor: f.Blame.IdleFor, IdleForAll: f.Blame.IdleForAll,
 	}
 	for _, r := range sweeps(s) {
@@ -114,9 +113,9 @@ func relieve(s *console.Console, f *model.Finding) {
 	}
 	p := &sweepProposal{looker: looker{hint: hint}, cures: true}
 	switch f.Action {
-	case clue.JustExplain:
+	case model.JustExplain:
 		p.step, p.cures = storm.Index, false
-	case clue.FindIndex:
+	case model.FindIndex:
 		p.premise = storm.MustNotKill
 	}
 	proposeSweep(s, p)
@@ -131,7 +130,7 @@ func leadToIndex(s *console.Console, r *console.Running) {
 }
 
 // removeQueryRule proposes that for the rule of another console. Our own leads to its index, and Ctrl-E removes it.
-func removeQueryRule(s *console.Console, rule clue.QueryRule) {
+func removeQueryRule(s *console.Console, rule model.QueryRule) {
 	for _, r := range sweeps(s) {
 		if status, is := queryrule.StatusOf(r.Plan); is && status.Rule.Same(rule) {
 			leadToIndex(s, r)
@@ -161,7 +160,7 @@ func raiseConnections(s *console.Console, n *model.Node, limit int64) {
 }
 
 func liftLimit(s *console.Console, n *model.Node, user string) {
-	limits := slices.DeleteFunc(slices.Clone(n.Found.Limited), func(l clue.AccountLimit) bool { return l.User != user })
+	limits := slices.DeleteFunc(slices.Clone(n.Found.Limited), func(l model.AccountLimit) bool { return l.User != user })
 	if len(limits) == 0 {
 		s.Notify("the limit has been lifted already")
 		return

@@ -5,12 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lookup"
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/model"
 )
 
 // PickMode asks for a node where none is selected yet; nodes are listed by component.
@@ -67,7 +66,7 @@ func (m *PickMode) matches(e *console.Env) []pickRow {
 			}
 		}
 	}
-	add("Not in the cluster", lookup.IDs(e.Snap.Nodes))
+	add("Not in the cluster", model.IDs(e.Snap.Nodes))
 	return out
 }
 

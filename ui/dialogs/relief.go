@@ -4,11 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -46,7 +45,7 @@ func relief(s *console.Console, r *console.Running) (draw.Style, string) {
 
 // lockWaiters returns the clients that have waited for a lock for long enough to be a finding.
 func lockWaiters(s *model.Snapshot) (all []threads.Thread) {
-	for _, n := range lookup.Where(s.Nodes, (*model.Node).Up) {
+	for _, n := range model.NodesWhere(s.Nodes, (*model.Node).Up) {
 		for _, stall := range threads.Stalls(n, 0) {
 			for i := 0; stall.Lock != "" && i < len(stall.Clients); i++ {
 				all = append(all, (&threads.Thread{Node: n, Process: stall.Clients[i]}).Bare())

@@ -12,15 +12,14 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/storm"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -43,7 +42,7 @@ func KillsOf(s *console.Console, form string) []*console.Running {
 
 // HasQueryRule reports whether a query rule of this console keeps a statement from the servers.
 func HasQueryRule(s *console.Console) bool {
-	return slices.ContainsFunc(sweeps(s), func(r *console.Running) bool { return r.Plan.Action == clue.RefuseStatement })
+	return slices.ContainsFunc(sweeps(s), func(r *console.Running) bool { return r.Plan.Action == model.RefuseStatement })
 }
 
 // explainer is a pane that can show the plan of a statement, and the index that it lacks.
@@ -161,10 +160,10 @@ func keepPlan(s *console.Console, example *threads.Thread) tea.Cmd {
 		return nil
 	}
 	n := s.Present().Node(example.Node.ID)
-	if n == nil || n.Sample == nil || hazard.InExplain(&n.Sample.Server) {
+	if n == nil || n.Sample == nil || dialect.CrashesInExplain(&n.Sample.Server) {
 		return nil
 	}
-	ctx, question := s.Ctx, advice.Question{Node: n, Process: *example.Process, Awaits: true, Keeps: true}
+	ctx, question := s.Ctx, indexadvice.Question{Node: n, Process: *example.Process, Awaits: true, Keeps: true}
 	return func() tea.Msg {
 		_, _ = adviser.Advise(ctx, question) // without it, the plan's screen says what else it needs
 		return nil

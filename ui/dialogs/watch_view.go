@@ -11,12 +11,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/storm"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -123,10 +123,10 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 
 // inCalls counts the threads that match the rule, and that it spares for a sign of a CALL.
 func (w *WatchState) inCalls(s *model.Snapshot) (count int) {
-	calls := map[*model.Node]*culprit.Calls{}
+	calls := map[*model.Node]*overload.Calls{}
 	for _, t := range threads.Threads(s) {
-		calls[t.Node] = cmp.Or(calls[t.Node], culprit.CallsOn(t.Node))
-		if w.Rule.Match(&t) && calls[t.Node].Sign(t.Process) != culprit.NoSign {
+		calls[t.Node] = cmp.Or(calls[t.Node], overload.CallsOn(t.Node))
+		if w.Rule.Match(&t) && calls[t.Node].Sign(t.Process) != overload.NoSign {
 			count++
 		}
 	}

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/bands"
@@ -19,7 +18,7 @@ import (
 // loadChart is the graph of the active sessions of all nodes.
 type loadChart struct {
 	e          *console.Env
-	loads      []activity.Load
+	loads      []threads.Load
 	totals     []model.Real
 	top, cores float64
 	of         string // the node whose cores these are; "" for those of all
@@ -41,7 +40,7 @@ func loadLines(e *console.Env, width, rows int) []string {
 		c.totals = plot(metrics.Running)
 	}
 	for i, total := range c.totals {
-		c.loads = append(c.loads, activity.Load{max(total.V-locks[i].V-galera[i].V, 0), locks[i].V, galera[i].V})
+		c.loads = append(c.loads, threads.Load{max(total.V-locks[i].V-galera[i].V, 0), locks[i].V, galera[i].V})
 	}
 	c.top = closeTop(draw.Peak(c.totals, max(c.cores, bands.LeastTop)))
 	lines := append(make([]string, 0, rows+1), c.title(width))
@@ -55,7 +54,7 @@ func loadLines(e *console.Env, width, rows int) []string {
 // has had more active sessions than cores, so then it returns those of that node, with its name.
 func coresOf(e *console.Env, width int) (cores float64, of string) {
 	var over []*model.Node
-	for _, n := range lookup.Where(e.Snap.Nodes, (*model.Node).Up) {
+	for _, n := range model.NodesWhere(e.Snap.Nodes, (*model.Node).Up) {
 		own := n.HostUsage().Cores
 		if !own.Known {
 			return 0, ""
@@ -75,19 +74,19 @@ func (c *loadChart) coresLabel() string {
 }
 
 func (c *loadChart) title(width int) string {
-	e, names := c.e, [activity.Kinds]string{"working", "locks", "Galera"}
-	if slices.ContainsFunc(e.Snap.Nodes, activity.Blind) {
-		names[activity.Working] = "unknown"
+	e, names := c.e, [threads.LoadKinds]string{"working", "locks", "Galera"}
+	if slices.ContainsFunc(e.Snap.Nodes, threads.LoadIsBlind) {
+		names[threads.Working] = "unknown"
 	}
 	now := func(m metrics.Metric) model.Real { return (&chart{metric: m}).now(e, e.Snap.Nodes) }
 	all, locks, galera := now(metrics.Active), now(metrics.LockWaits).V, now(metrics.GaleraWaits).V
 	l := e.Line(width).Fill(e.St.Border, e.G.Rule, 2).Put(e.St.Title, " active ")
 	l.Field(e.St.Title, draw.Rate(all), 5, false)
-	for kind, count := range (activity.Load{max(all.V-locks-galera, 0), locks, galera}) {
-		if !all.Known || (activity.Kind(kind) == activity.Galera && e.Snap.PlainOnly()) {
+	for kind, count := range (threads.Load{max(all.V-locks-galera, 0), locks, galera}) {
+		if !all.Known || (threads.LoadKind(kind) == threads.WaitsForGalera && e.Snap.PlainOnly()) {
 			break
 		}
-		glyph, st := bands.Look(e.Kit, activity.Kind(kind))
+		glyph, st := bands.Look(e.Kit, threads.LoadKind(kind))
 		l.Put(st, glyph).Put(e.St.Text, fmt.Sprintf(" %s %-3s ", names[kind], draw.Short(count)))
 	}
 	return l.Fill(e.St.Border, e.G.Rule, l.Left()).String()
@@ -108,7 +107,7 @@ func (c *loadChart) line(row, width int) string {
 			return bar(i), e.St.Border
 		case full < 0.5 && cell == 0: // each commit waits a little, which is no reason for a colour
 			return bar(i), e.St.Load
-		case full < 0.5, kind == activity.Working:
+		case full < 0.5, kind == threads.Working:
 			return bar(i), st
 		}
 		return glyph, st

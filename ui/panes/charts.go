@@ -4,8 +4,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )

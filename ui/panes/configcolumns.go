@@ -4,9 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -24,7 +23,7 @@ func (r *configRow) searchText() string {
 
 // updateColumns rebuilds the columns when the nodes have changed.
 func (p *Configuration) updateColumns() {
-	names := lookup.Names(p.matrix.Nodes)
+	names := model.Names(p.matrix.Nodes)
 	key := strings.Join(names, "\x00")
 	if p.columns == key && p.List.Columns != nil {
 		return

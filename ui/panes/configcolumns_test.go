@@ -3,8 +3,8 @@ package panes
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/configuration"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )

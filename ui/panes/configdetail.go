@@ -6,14 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/settings"
-	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/dialogs"
-	"github.com/galeratop/galeratop/ui/draw"
-
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
+	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // configDetail is the detail view of one setting.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -6,12 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -84,7 +83,7 @@ func (p *flowControl) noCulpritLines(width int) []string {
 
 // unreachableMembers returns the names of nodes that the group lists but that do not answer.
 func unreachableMembers(e *console.Env) []string {
-	return lookup.Names(lookup.Where(e.Snap.Nodes, judge.IsUnreadMember))
+	return model.Names(model.NodesWhere(e.Snap.Nodes, judge.IsUnreadMember))
 }
 
 // culprit says how a node pauses the group and why, and shows the statements that

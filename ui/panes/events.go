@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -277,7 +276,7 @@ func eventTime(e *console.Env, v *model.Event) string {
 
 // eventNodes names the nodes of an event.
 func eventNodes(e *console.Env, v *model.Event) string {
-	return strings.Join(lookup.NamesOf(e.Snap, v.Nodes), ", ")
+	return strings.Join(model.NamesOf(e.Snap, v.Nodes), ", ")
 }
 
 // mark returns the fold marker of a row that belongs to an incident.

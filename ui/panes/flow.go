@@ -3,8 +3,8 @@ package panes
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 

@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/headroom"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/headroom"
 )
 
 // meters draws what the nodes can run out of, the tightest first.
 func (p *health) meters(width, height int) []string {
 	const most, meterWidth = 9, 10
 	type row struct {
-		clue.Limit
+		model.ResourceLimit
 		node string
 	}
 	var rows []row
@@ -37,7 +37,7 @@ func (p *health) meters(width, height int) []string {
 		}
 		l := p.e.Line(width).To(1).Meter(st, p.e.St.Dim, r.Share(), meterWidth)
 		l.Put(st, fmt.Sprintf("%4.0f%%  %-*s  ", 100*min(r.Share(), 1), nameWidth, r.node))
-		l.Put(st, headroom.What(&r.Limit, p.e.User)).Put(p.e.St.Dim, ": "+headroom.Left(&r.Limit))
+		l.Put(st, headroom.What(&r.ResourceLimit, p.e.User)).Put(p.e.St.Dim, ": "+headroom.Left(&r.ResourceLimit))
 		lines = append(lines, l.String())
 	}
 	return lines

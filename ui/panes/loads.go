@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/statements"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestOnlyTheStatementsOfConsolesAreLeftOut(t *testing.T) {

@@ -7,9 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -150,7 +149,7 @@ func listedText(e *console.Env, n *nodeRow) string {
 	switch standing := judge.StandingOf(n.Node); {
 	case standing.IsMember():
 		return "yes, still listed: it may be hung, unreachable from here, or receiving an SST"
-	case standing.Place == clue.Evicted, standing.Place == clue.Stopped:
+	case standing.Place == model.Evicted, standing.Place == model.Stopped:
 		return "no, " + string(standing.Place) + " for " + cmp.Or(e.Ago(standing.Since), "a while") + ": " + standing.Reason
 	case !slices.ContainsFunc(e.Snap.Components, func(c model.Component) bool { return c.Primary }):
 		return "unknown: no Primary node answers"

@@ -6,12 +6,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/topology"
@@ -34,7 +33,7 @@ func nodeRows(e *console.Env) []nodeRow {
 	several := len(e.Snap.Components) > 1 && e.Snap.Components[1].Primary
 	newest := make(map[string]int64) // by the first node of the component
 	group := func(n *model.Node) string {
-		if c := lookup.ComponentOf(e.Snap, n.ID); several && c != nil {
+		if c := model.ComponentOf(e.Snap, n.ID); several && c != nil {
 			return c.Nodes[0]
 		}
 		return ""

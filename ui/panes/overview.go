@@ -7,10 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -227,7 +226,7 @@ func (o *Overview) End(last bool) {
 
 // nodeRule renders the heading of the node table: conflicts, who pauses the group, and scroll position.
 func (o *Overview) nodeRule(width int) string {
-	brakes := lookup.Names(lookup.Where(o.e.Snap.Nodes, (*model.Node).Pauses))
+	brakes := model.Names(model.NodesWhere(o.e.Snap.Nodes, (*model.Node).Pauses))
 	note, st := o.nodes.Window(), o.e.St.Dim
 	if len(brakes) > 0 {
 		if note != "" {

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/settings"
+	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"

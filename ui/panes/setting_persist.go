@@ -3,7 +3,7 @@ package panes
 import (
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

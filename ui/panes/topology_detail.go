@@ -4,9 +4,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/topology"
 )
@@ -46,7 +45,7 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 		s.Facts = append(s.Facts, e.Plain("known", downNote(e, n)))
 	} else if !n.WithoutGalera() {
 		s.Facts = append(s.Facts, e.Plain("seqno", draw.Seqno(n.Status().LastCommitted)),
-			e.Plain("segment", draw.Count(lookup.Segment(n))))
+			e.Plain("segment", draw.Count(model.Segment(n))))
 	}
 	if n.InGroup() && len(e.Snap.Nodes)+e.Snap.Arbitrators > 1 {
 		s.Facts = append(s.Facts, topology.LinkFact(e, n))

@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )

@@ -2,9 +2,10 @@ package procedures
 
 import (
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

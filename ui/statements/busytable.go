@@ -7,11 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -54,7 +53,7 @@ func NewBusy(s *model.Snapshot) Busy {
 		}
 	}
 	b := Busy{Rows: make([]BusyRow, 0, listed)} // growing it would make four times the garbage
-	waits := activity.WaitsOf(s)
+	waits := threads.WaitIndexOf(s)
 	for place, n := range s.Nodes {
 		if !n.Up() {
 			continue
@@ -86,7 +85,7 @@ func unreadRunning(s *model.Sample) int {
 }
 
 // add adds a node's threads. Lock waits are resolved only if the sample shows any.
-func (b *Busy) add(n *model.Node, place int, waits activity.Waits) {
+func (b *Busy) add(n *model.Node, place int, waits threads.WaitIndex) {
 	var waiting []threads.Thread
 	if threads.ShowsWaits(n.Sample) {
 		waiting = threads.Of(n)
@@ -174,7 +173,7 @@ func NewBusyTable(e *console.Env) *table.Table[BusyRow] {
 		Key:     func(b *BusyRow) table.RowKey { return table.RowKey{Node: b.Node.ID, Thread: b.ID} },
 		Tie:     func(a, b *BusyRow) int { return cmp.Or(cmp.Compare(a.Place, b.Place), cmp.Compare(a.ID, b.ID)) },
 	}
-	lens := &terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
+	lens := &threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	t.Match = func(f *table.Filter, b *BusyRow) bool {
 		return matchThread(e, f, &b.Thread, lens)
 	}

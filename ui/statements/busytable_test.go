@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // pausedCluster has clients that wait in their commit on db1, while db2 pauses the group.
@@ -68,7 +67,7 @@ func TestOverviewGraphAndTreeAgreeOnWhatCommitsWaitFor(t *testing.T) {
 			if busy.Held != c.held || busy.Folded != clients-c.held {
 				t.Errorf("%d are held by flow control, and %d blocked", busy.Held, busy.Folded)
 			}
-			if load, _ := activity.Of(c.snapshot.Nodes[0]); load[activity.Galera] != clients {
+			if load, _ := threads.LoadOf(c.snapshot.Nodes[0]); load[threads.WaitsForGalera] != clients {
 				t.Errorf("the graph has %v", load)
 			}
 			if trees := threads.Forest(c.snapshot); len(trees) != 1 || trees[0].Holds != clients {

@@ -2,7 +2,7 @@ package statements
 
 import (
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // login is an account, and the host from which it is used.

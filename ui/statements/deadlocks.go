@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -183,11 +183,11 @@ func deadlockGaps(e *console.Env, totals deadlockTotals) (gaps []string) {
 }
 
 // engineDefect returns what keeps us from reading a node's latest deadlock, or nil.
-func engineDefect(n *model.Node) *hazard.Defect {
+func engineDefect(n *model.Node) *dialect.Defect {
 	if n.Sample == nil {
 		return nil
 	}
-	return hazard.Of(&n.Sample.Server, hazard.EngineStatus)
+	return dialect.DefectOf(&n.Sample.Server, dialect.EngineStatus)
 }
 
 func whyUndescribed(e *console.Env, n *model.Node) string {

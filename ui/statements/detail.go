@@ -5,15 +5,14 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/threads"
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/internal/clue/activity"
-	"github.com/galeratop/galeratop/model"
 )
 
 // detail is the detail view of one thread. It follows the thread across statements and keeps the last known state once
@@ -85,9 +84,9 @@ func (d *detail) follow(e *console.Env) {
 		return
 	}
 	d.node, d.gone = n, "the thread has ended"
-	threads := threads.Threads(&model.Snapshot{Nodes: []*model.Node{n}})
-	for i := range threads {
-		t := &threads[i]
+	matching := threads.Threads(&model.Snapshot{Nodes: []*model.Node{n}})
+	for i := range matching {
+		t := &matching[i]
 		if t.ID != d.key.Thread {
 			continue
 		}
@@ -95,7 +94,7 @@ func (d *detail) follow(e *console.Env) {
 			d.gone = "the thread has ended; its ID now belongs to another connection"
 			return
 		}
-		activity.WaitsOf(e.Snap).Complete(t)
+		threads.WaitIndexOf(e.Snap).Complete(t)
 		d.gone, d.process, d.trx, d.wait, d.blocks = "", *t.Process, t.Trx, t.Wait, t.Blocks
 		d.recordStatement(t.Process, n.Sample.At)
 		return

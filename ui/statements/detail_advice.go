@@ -6,10 +6,10 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/request"
@@ -17,9 +17,9 @@ import (
 
 // consultation is a request for advice and its result. It follows the plan, which thus waits for no other node.
 type consultation struct {
-	question advice.Question
+	question indexadvice.Question
 	sent     bool
-	found    *advice.Advice
+	found    *indexadvice.Advice
 	err      error
 }
 
@@ -27,7 +27,7 @@ func (c *consultation) pending() bool { return c != nil && c.found == nil && c.e
 
 type advisedMsg struct {
 	to    *consultation
-	found *advice.Advice
+	found *indexadvice.Advice
 	err   error
 }
 
@@ -69,7 +69,7 @@ func (c *consultation) lines(e *console.Env, statement string, width int) []stri
 	lines := []string{e.Rule(width, title, "rows are estimates", note, e.St.Warn)}
 	for _, l := range c.found.Lines() {
 		label, look := string(l.Topic), e.St.Text
-		if l.Topic == advice.TopicCure {
+		if l.Topic == indexadvice.TopicCure {
 			look = e.St.Accent
 		}
 		for _, part := range draw.Wrap(l.Text, max(width-indent-1, 10), 1<<20) {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -186,7 +185,7 @@ func (d *detail) transaction(e *console.Env) draw.Section {
 			out.Facts = []draw.Fact{
 				{Name: "open for", Value: draw.Duration(t.Age), St: e.DurationStyle(t.Age)},
 				e.Plain("state", t.State),
-				e.Plain("rows", "modified "+clue.Amount(t.Modified)+", locked "+clue.Amount(t.Locked)),
+				e.Plain("rows", "modified "+model.Amount(t.Modified)+", locked "+model.Amount(t.Locked)),
 			}
 		default:
 			out.Facts = []draw.Fact{{Name: "open", Value: "none known", St: e.St.Dim}}

@@ -3,12 +3,12 @@ package statements
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/ui/console"
-
 	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/internal/schema/advice"
+
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
@@ -99,7 +99,7 @@ func (d *detail) explain(s *console.Console) tea.Cmd {
 	p.Query, p.Cut = d.statement()
 	d.planning = true
 	if _, ok := s.Opt.Inspector.(alter.Adviser); ok && !d.json && !d.advice.pending() {
-		d.advice = &consultation{question: advice.Question{
+		d.advice = &consultation{question: indexadvice.Question{
 			Node: d.node, Others: s.Present().Members().Nodes, Process: p, Awaits: true,
 			Recalls: d.example && dialogs.HasQueryRule(s),
 		}}

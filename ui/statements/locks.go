@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -22,7 +22,7 @@ type Locks struct {
 	Spare func(width, height int) []string
 
 	e     *console.Env
-	lens  terms.Lens
+	lens  threadfilter.Lens
 	trees []threads.Tree
 	// Numbers of waiting threads: in total, and matching the filter.
 	waiting, matching int
@@ -58,7 +58,7 @@ func (r *lockRow) root() bool { return len(r.lasts) == 0 }
 
 // NewLocks returns the Locks pane.
 func NewLocks(e *console.Env) *Locks {
-	p := &Locks{e: e, lens: terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}}
+	p := &Locks{e: e, lens: threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}}
 	p.Of, p.List = "lock waits", &table.Table[lockRow]{
 		Columns: lockColumns(e),
 		Prefs:   e.PrefsFor("locks"),

@@ -8,11 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/copies"
@@ -346,7 +345,7 @@ func (p *Locks) Preview(width, height int) []string {
 	say(e.St.Text, r.client(e))
 	if r.Trx != nil {
 		say(e.St.Text, fmt.Sprintf("transaction open for %s, %s changed, %s locked",
-			draw.Duration(r.Trx.Age), humanize.Count(int(r.Trx.Modified), "row"), clue.Amount(r.Trx.Locked)))
+			draw.Duration(r.Trx.Age), humanize.Count(int(r.Trx.Modified), "row"), model.Amount(r.Trx.Locked)))
 	}
 	say(e.St.Text, r.howItWaits())
 	switch {

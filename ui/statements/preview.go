@@ -1,7 +1,7 @@
 package statements
 
 import (
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -4,11 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/internal/copies"
@@ -18,7 +17,7 @@ import (
 // Queries is the pane that lists the threads of all nodes.
 type Queries struct {
 	e       *console.Env
-	lens    terms.Lens
+	lens    threadfilter.Lens
 	List    *table.Table[threads.Thread]
 	Groups  *table.Table[group] // nil: not grouped
 	by      int                 // index into Groupings
@@ -52,7 +51,7 @@ var (
 func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e), colleagues: map[login]bool{}}
 	q.List.Columns = threadColumns(e, q.List.Ancestry, func() bool { return q.ShowIdle })
-	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
+	q.lens = threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	q.copies = copies.Attach(e, q.List, func(t *threads.Thread) *threads.Thread { return t }, DigestText)
 	q.List.Hide = func(t *threads.Thread) bool { return q.copies.Hides(t) || q.hides(t) }
 	q.List.Default, q.List.Foldable = q.first, q.foldRank
@@ -81,7 +80,7 @@ func (q *Queries) Refresh() {
 	if n := len(q.List.All); n < old && old <= cap(q.List.All) {
 		clear(q.List.All[n:old]) // it would keep an old snapshot alive
 	}
-	waits := activity.WaitsOf(q.e.Snap)
+	waits := threads.WaitIndexOf(q.e.Snap)
 	for i := range q.List.All {
 		waits.Complete(&q.List.All[i])
 	}
@@ -491,7 +490,7 @@ func (q *Queries) End(last bool) {
 
 // matchThread reports whether t matches f. In privacy mode the filter sees only redacted text, or literals could be
 // found by guessing.
-func matchThread(e *console.Env, f *table.Filter, t *threads.Thread, seen *terms.Lens) bool {
+func matchThread(e *console.Env, f *table.Filter, t *threads.Thread, seen *threadfilter.Lens) bool {
 	switch {
 	case f == nil || f.Terms == nil:
 		return true

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/threads"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/table"
 )
 

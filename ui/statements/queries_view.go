@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/terms"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threadfilter"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -283,8 +283,8 @@ func (q *Queries) warning() string {
 func (q *Queries) Describe() [][2]string {
 	out := q.rows().Describe()
 	out = append(out, [2]string{"filter", `all words must match: app user:app user=app time>5 trx>=1m30s !node:db2 query:"two words"`})
-	names := make([]string, 0, len(terms.Columns()))
-	for _, t := range terms.Columns() {
+	names := make([]string, 0, len(threadfilter.Columns()))
+	for _, t := range threadfilter.Columns() {
 		names = append(names, t.Name)
 	}
 	return append(out, [2]string{"filter columns", strings.Join(names, ", ")})

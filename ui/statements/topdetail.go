@@ -7,15 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/dialogs"
-	"github.com/galeratop/galeratop/ui/draw"
-
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/topsql"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
+	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // topDetail is the live detail view of one digest.

@@ -1,7 +1,7 @@
 package statements
 
 import (
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
-	"github.com/galeratop/galeratop/threads"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )

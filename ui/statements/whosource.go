@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 

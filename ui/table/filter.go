@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/galeratop/galeratop/terms"
+	"github.com/galeratop/galeratop/model/threadfilter"
 )
 
 // Filter is what the user typed after "/": a regular expression that a row must
@@ -18,14 +18,14 @@ type Filter struct {
 	typed  string
 	re     *regexp.Regexp
 	invert bool
-	Terms  *terms.Filter // set instead of re for thread filters
+	Terms  *threadfilter.Filter // set instead of re for thread filters
 }
 
-// NewThreadFilter parses a filter with terms.Parse, or else as plain text. Blank text yields nil.
+// NewThreadFilter parses a filter with threadfilter.Parse, or else as plain text. Blank text yields nil.
 func NewThreadFilter(typed string) (*Filter, error) {
-	parsed, err := terms.Parse(typed)
+	parsed, err := threadfilter.Parse(typed)
 	if err != nil && !meansSyntax.MatchString(typed) {
-		parsed, err = terms.Parse(`"` + strings.ReplaceAll(asText(typed), `"`, `""`) + `"`)
+		parsed, err = threadfilter.Parse(`"` + strings.ReplaceAll(asText(typed), `"`, `""`) + `"`)
 	}
 	if err != nil || parsed.Empty() {
 		return nil, err

@@ -5,29 +5,28 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Reached returns the limits of its host that a server has reached, or nearly. dirs begins with the data directory.
-func (r *Reader) Reached(ctx context.Context, server Server, dirs []clue.Dir) []clue.Limit {
-	return slices.DeleteFunc(r.Limits(ctx, server, dirs), func(l clue.Limit) bool { return !l.Reached() })
+func (r *Reader) Reached(ctx context.Context, server Server, dirs []model.Dir) []model.ResourceLimit {
+	return slices.DeleteFunc(r.Limits(ctx, server, dirs), func(l model.ResourceLimit) bool { return !l.Reached() })
 }
 
 // Limits returns what a server uses of each limit of its host. dirs begins with the data directory.
-func (r *Reader) Limits(ctx context.Context, server Server, dirs []clue.Dir) []clue.Limit {
+func (r *Reader) Limits(ctx context.Context, server Server, dirs []model.Dir) []model.ResourceLimit {
 	r.Find(ctx, server)
 	return append(r.processLimits(ctx), r.directoryLimits(ctx, dirs)...)
 }
 
 // processLimits returns the tightest limit of each kind.
-func (r *Reader) processLimits(ctx context.Context) (all []clue.Limit) {
+func (r *Reader) processLimits(ctx context.Context) (all []model.ResourceLimit) {
 	p := r.process
 	if p.pid == "" {
 		return nil
 	}
-	compare := func(of clue.Resource, used, most model.Num) {
-		l, last := clue.Limit{Of: of, Used: used.V, Most: most.V}, len(all)-1
+	compare := func(of model.Resource, used, most model.Num) {
+		l, last := model.ResourceLimit{Of: of, Used: used.V, Most: most.V}, len(all)-1
 		switch {
 		case used.V == 0 || most.V == 0:
 		case last < 0 || all[last].Of != of:
@@ -42,12 +41,12 @@ func (r *Reader) processLimits(ctx context.Context) (all []clue.Limit) {
 	groups := slices.Concat(cgroupDirs(memberships, r.cgroups, ""), cgroupDirs(memberships, r.cgroups, "pids"))
 	tasks := r.grep(ctx, "^[0-9]", within(groups, "/pids.current", "/pids.max")...)
 	for _, dir := range groups {
-		compare(clue.Tasks, tasks.number(dir+"/pids.current", ""), tasks.number(dir+"/pids.max", ""))
+		compare(model.Tasks, tasks.number(dir+"/pids.current", ""), tasks.number(dir+"/pids.max", ""))
 	}
-	compare(clue.Processes, own.number(status, "Threads:"), own.number(limits, "Max processes"))
-	compare(clue.AddressSpace, own.bytes(status, "VmSize:"), own.number(limits, "Max address space"))
+	compare(model.UserProcesses, own.number(status, "Threads:"), own.number(limits, "Max processes"))
+	compare(model.AddressSpace, own.bytes(status, "VmSize:"), own.number(limits, "Max address space"))
 	open := strings.Fields(r.script(ctx, `ls "$1" | wc -l`, p.file("fd")))
-	compare(clue.Descriptors, numberAt(open, 0), own.number(limits, "Max open files"))
+	compare(model.Descriptors, numberAt(open, 0), own.number(limits, "Max open files"))
 	return all
 }
 
@@ -64,8 +63,8 @@ func (f fileSystem) is(other fileSystem) bool { return f.size == other.size && f
 
 // directoryLimits looks through the server's own root if it may. It judges nothing where the data directory is not
 // found: that is another tree than the server's.
-func (r *Reader) directoryLimits(ctx context.Context, dirs []clue.Dir) []clue.Limit {
-	if len(dirs) == 0 || slices.ContainsFunc(dirs, func(d clue.Dir) bool { return !isPlainPath(d.Path) }) {
+func (r *Reader) directoryLimits(ctx context.Context, dirs []model.Dir) []model.ResourceLimit {
+	if len(dirs) == 0 || slices.ContainsFunc(dirs, func(d model.Dir) bool { return !isPlainPath(d.Path) }) {
 		return nil
 	}
 	for _, root := range []string{r.process.file("root"), ""} {
@@ -76,7 +75,7 @@ func (r *Reader) directoryLimits(ctx context.Context, dirs []clue.Dir) []clue.Li
 	return nil
 }
 
-func (r *Reader) fileSystems(ctx context.Context, root string, dirs []clue.Dir) (all []fileSystem) {
+func (r *Reader) fileSystems(ctx context.Context, root string, dirs []model.Dir) (all []fileSystem) {
 	paths := make([]string, len(dirs))
 	for i, d := range dirs {
 		paths[i] = root + d.Path
@@ -98,18 +97,18 @@ func (r *Reader) fileSystems(ctx context.Context, root string, dirs []clue.Dir) 
 }
 
 // limitsOf names each file system once.
-func limitsOf(dirs []clue.Dir, all []fileSystem) (limits []clue.Limit) {
+func limitsOf(dirs []model.Dir, all []fileSystem) (limits []model.ResourceLimit) {
 	for i, f := range all {
 		if f.missing {
-			limits = append(limits, clue.Limit{Of: clue.Directory, In: dirs[i]})
+			limits = append(limits, model.ResourceLimit{Of: model.Directory, In: dirs[i]})
 		}
 		if f.size == 0 || slices.ContainsFunc(all[:i], f.is) {
 			continue
 		}
 		usable := f.size - f.reserved
-		limits = append(limits, clue.Limit{Of: clue.Room, Used: usable - f.free, Most: usable, In: dirs[i]})
+		limits = append(limits, model.ResourceLimit{Of: model.Room, Used: usable - f.free, Most: usable, In: dirs[i]})
 		if f.inodes > 0 {
-			limits = append(limits, clue.Limit{Of: clue.Inodes, Used: f.inodes - f.freeInodes, Most: f.inodes, In: dirs[i]})
+			limits = append(limits, model.ResourceLimit{Of: model.Inodes, Used: f.inodes - f.freeInodes, Most: f.inodes, In: dirs[i]})
 		}
 	}
 	return limits

@@ -7,21 +7,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestEachFileSystemIsNamedOnce(t *testing.T) {
-	dirs := []clue.Dir{
+	dirs := []model.Dir{
 		{Path: "/data"}, {Path: "/data/log"}, {Path: "/tmp"}, {Path: "/gone"}, {Path: "/btrfs"}, {Path: "/shut"},
 	}
 	noInodes := fileSystem{size: 1 << 30, free: 1 << 29, inodes: 1000, freeInodes: 2}
 	full := fileSystem{size: 1 << 28, inodes: 9000, freeInodes: 8000}
 	got := limitsOf(dirs, []fileSystem{noInodes, noInodes, full, {missing: true}, {size: 1 << 40, free: 1 << 32}, {}})
-	got = slices.DeleteFunc(got, func(l clue.Limit) bool { return !l.Reached() })
-	want := []clue.Limit{
-		{Of: clue.Inodes, Used: 998, Most: 1000, In: dirs[0]},
-		{Of: clue.Room, Used: 1 << 28, Most: 1 << 28, In: dirs[2]},
-		{Of: clue.Directory, In: dirs[3]},
+	got = slices.DeleteFunc(got, func(l model.ResourceLimit) bool { return !l.Reached() })
+	want := []model.ResourceLimit{
+		{Of: model.Inodes, Used: 998, Most: 1000, In: dirs[0]},
+		{Of: model.Room, Used: 1 << 28, Most: 1 << 28, In: dirs[2]},
+		{Of: model.Directory, In: dirs[3]},
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
@@ -38,7 +38,7 @@ func TestTheTasksOfAParentCgroupCount(t *testing.T) {
 		"/cg/system.slice/mariadb.service/pids.max": "max\n",
 	}, cgroups: []mount{{root: "/", point: "/cg", kind: "cgroup2"}}}
 	r.process.pid = "7"
-	want := []clue.Limit{{Of: clue.Tasks, Used: 97, Most: 100}, {Of: clue.Processes, Used: 40, Most: 4096}}
+	want := []model.ResourceLimit{{Of: model.Tasks, Used: 97, Most: 100}, {Of: model.UserProcesses, Used: 40, Most: 4096}}
 	if got := r.processLimits(t.Context()); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/backoff"
-	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/sockets"
 )
 
 // searchDelays pass before a process that was not found is looked for again.

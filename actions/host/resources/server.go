@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/sockets"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Server is what tells a node's server from others on its host.

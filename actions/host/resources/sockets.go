@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/sockets"
 )
 
 // readSockets returns the server's connections to the other members, or nil. ss sees only the network of the login, so

@@ -8,9 +8,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
 )
 
 // Method does not lock its donor.
@@ -23,7 +22,7 @@ const automaticAccount model.Release = 110600
 func OnlyWriter(s *model.Snapshot) *model.Node {
 	writers := progress.Writers(s)
 	if len(writers) == 0 { // a finding about the outage may not have ended yet
-		writers = lookup.Where(s.Members().Nodes, (*model.Node).Synced)
+		writers = model.NodesWhere(s.Members().Nodes, (*model.Node).Synced)
 	}
 	if len(writers) != 1 {
 		return nil

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // MemberOf returns the member that a node's options make it. names are those of a remote node; nil for a local one.

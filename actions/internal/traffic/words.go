@@ -6,10 +6,9 @@ import (
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Effects says where new clients go, and what else the commands do.
@@ -111,7 +110,7 @@ func StartRisks(s *model.Snapshot, node string, bySST bool) []string {
 	out := FailbackWarnings(s, node)
 	if back := failsBack(s, node, true); out == nil && bySST && len(back) > 0 {
 		out = []string{"If the donor is the writer of " + humanize.And(back) + ", clients may move to a backup and " +
-			"stay. That makes two writers until " + lookup.NameOf(s, node) + " is undrained."}
+			"stay. That makes two writers until " + model.NameOf(s, node) + " is undrained."}
 	}
 	return append(out, masterWarnings(s, node)...)
 }
@@ -122,7 +121,7 @@ func FailbackWarnings(s *model.Snapshot, node string) []string {
 	if len(back) == 0 {
 		return nil
 	}
-	name := lookup.NameOf(s, node)
+	name := model.NameOf(s, node)
 	return []string{"If " + name + " or its donor is the preferred writer of " + humanize.And(back) + ", " +
 		"clients may stay on the backup and make two writers. Drain " + name + " first, and undrain it afterwards."}
 }
@@ -185,7 +184,7 @@ func silent(s *model.Snapshot) (out []string) {
 
 // Whereabouts says which balancers keep a node out and which do not; "" if none has it.
 func Whereabouts(s *model.Snapshot, node string) string {
-	name, senders := lookup.NameOf(s, node), Senders(s, node)
+	name, senders := model.NameOf(s, node), Senders(s, node)
 	held := having(s, node, func(be model.Backend) bool { return be.State.Held() })
 	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
 	down := having(s, node, func(be model.Backend) bool { return be.State == model.BackendDown && !be.Spare })
@@ -217,11 +216,11 @@ func without(names, others []string) []string {
 func StopRisks(s *model.Snapshot, node string) (out []string) {
 	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
 	if len(active) > 0 {
-		out = append(out, lookup.NameOf(s, node)+" still gets clients from "+humanize.And(active)+", "+
+		out = append(out, model.NameOf(s, node)+" still gets clients from "+humanize.And(active)+", "+
 			"and new ones fail until the health checks notice. Drain it first.")
 	}
 	if unread := silent(s); len(unread) > 0 {
-		out = append(out, lookup.NameOf(s, node)+" may still get clients from "+humanize.And(unread)+", "+
+		out = append(out, model.NameOf(s, node)+" may still get clients from "+humanize.And(unread)+", "+
 			"which cannot be read.")
 	}
 	return slices.Concat(out, unfitWarnings(s, node), masterWarnings(s, node))

@@ -8,9 +8,9 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // around gathers what a join needs from the node's host, the network and the members.

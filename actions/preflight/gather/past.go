@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/around/member"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // past finds out whether the node was on the wrong side of a split brain, while no member can be asked. Its own

@@ -12,10 +12,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 func (t *trial) paths(ctx context.Context) {
@@ -24,18 +24,18 @@ func (t *trial) paths(ctx context.Context) {
 		const text = "the files of ssl_ca, ssl_cert and ssl_key: only MariaDB is known to exit without them"
 		t.Unchecked = append(t.Unchecked, text)
 	}
-	for _, p := range optionpaths.OfServer(t.values) {
+	for _, p := range settings.ServerPaths(t.values) {
 		t.path(ctx, p.Option, p.Value, p.Use)
 	}
 	text := t.values["wsrep_provider_options"]
 	options, _ := Parse(text)
 	for _, o := range Final(options) {
-		how, isPath := optionpaths.OfProvider[o.Name]
+		how, isPath := settings.ProviderPaths[o.Name]
 		switch {
 		case !isPath:
-		case how == optionpaths.ReadsFile && switchedOff(text, "socket.ssl"):
+		case how == settings.ReadsFile && switchedOff(text, "socket.ssl"):
 			t.unusedKey(ctx, o)
-		case how != optionpaths.ReadsFile || !t.ProviderTried: // or the library has read the certificates
+		case how != settings.ReadsFile || !t.ProviderTried: // or the library has read the certificates
 			t.path(ctx, o.Name, o.Value, how)
 		}
 	}
@@ -45,7 +45,7 @@ func (t *trial) paths(ctx context.Context) {
 func (t *trial) unusedKey(ctx context.Context, o Option) {
 	before := len(t.Faults)
 	if o.Name == "socket.ssl_key" {
-		t.path(ctx, o.Name, o.Value, optionpaths.ReadsFile)
+		t.path(ctx, o.Name, o.Value, settings.ReadsFile)
 	}
 	if len(t.Faults) > before {
 		t.Faults[before].OnlyJoining = true
@@ -84,12 +84,12 @@ func switchedOff(providerOptions, name string) bool {
 	return known && !on
 }
 
-func (t *trial) path(ctx context.Context, option, value string, how optionpaths.Use) {
+func (t *trial) path(ctx context.Context, option, value string, how settings.PathUse) {
 	path, need := how.Needs(t.absolute(value)), write
 	switch {
-	case path == "", how == optionpaths.CreatesFile && strings.HasPrefix(value, "@"): // an abstract socket
+	case path == "", how == settings.CreatesFile && strings.HasPrefix(value, "@"): // an abstract socket
 		return
-	case how == optionpaths.ReadsFile:
+	case how == settings.ReadsFile:
 		need = read
 	case path == t.dataDir:
 		return

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // provider has the installed library judge its options. No list of names, types and ranges could follow its releases.
@@ -156,13 +156,13 @@ func (t *trial) confine(options []Option) []Option {
 	out := make([]Option, 0, 2+len(options))
 	out = append(out, Option{"gcache.size", "1M"}, Option{"gmcast.listen_addr", onLoopback("tcp://")})
 	for _, o := range options {
-		how, isPath := optionpaths.OfProvider[o.Name]
+		how, isPath := settings.ProviderPaths[o.Name]
 		switch {
 		case slices.Contains(outward, o.Name), o.Name == "gcache.size" && validSize.MatchString(o.Value):
 			continue
 		case o.Name == "gmcast.listen_addr":
 			o.Value = onLoopback(o.Value)
-		case isPath && how == optionpaths.ReadsFile:
+		case isPath && how == settings.ReadsFile:
 			o.Value = t.absolute(o.Value)
 		}
 		out = append(out, o)

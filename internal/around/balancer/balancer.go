@@ -8,7 +8,6 @@ import (
 	"errors"
 	"net"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -31,7 +30,7 @@ type Client interface {
 type Reading struct {
 	Backends []model.Backend
 	ReadOnly string // see model.Balancer
-	Found    clue.AtBalancer
+	Found    model.AtBalancer
 }
 
 // Change is something that can be done to a server at a balancer.

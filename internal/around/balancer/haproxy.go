@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -83,7 +82,7 @@ func (p statsPage) Read(ctx context.Context) (Reading, error) {
 		return Reading{}, refusal(fmt.Sprintf("it answers with status %d: the address must end in its stats uri", answer.status))
 	}
 	pools, err := parseStats(string(answer.body), p.settings)
-	return Reading{Backends: backendsOf(pools), Found: clue.AtBalancer{Queues: queuesOf(pools)}}, err
+	return Reading{Backends: backendsOf(pools), Found: model.AtBalancer{Queues: queuesOf(pools)}}, err
 }
 
 func (p statsPage) Apply(ctx context.Context, change Change, backends []model.Backend) error {

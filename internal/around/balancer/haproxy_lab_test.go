@@ -13,7 +13,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/model"
@@ -215,8 +214,8 @@ func TestARealHAProxyEndsOnlySessionsThatTheServerHasClosed(t *testing.T) {
 	for _, conn := range []net.Conn{leakedConn, otherConn} {
 		_, _ = conn.Write([]byte{0})
 	}
-	reused := clue.Origin{Stream: origins[other].Stream, Address: "127.0.0.14:1"}
-	asked := []clue.Origin{origins[busy], origins[leaked], reused}
+	reused := model.ClientOrigin{Stream: origins[other].Stream, Address: "127.0.0.14:1"}
+	asked := []model.ClientOrigin{origins[busy], origins[leaked], reused}
 	if sent, err := balancer.EndClosed(t.Context(), balancer.New(user), asked); len(sent) != 0 || err != nil {
 		t.Errorf("at level user, sent %q, want nothing: %v", sent, err)
 	}
@@ -289,7 +288,7 @@ func TestARealHAProxyIsAskedOnlyForItsNewSessions(t *testing.T) {
 }
 
 func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
-	for option, want := range map[string]clue.Queue{
+	for option, want := range map[string]model.Queue{
 		"default-server maxconn 2": {Pool: "galera", Limit: 2, Waiting: 3, Wait: 3 * time.Second},
 		"maxconn 2":                {Pool: "galera", Limit: 2, Frontend: true},
 		"set maxconn global 2":     {Pool: "the global maxconn", Limit: 2, Frontend: true},
@@ -312,7 +311,7 @@ func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = conn.Close() })
 		}
-		wanted := func(q clue.Queue) bool { return reflect.DeepEqual(q, want) }
+		wanted := func(q model.Queue) bool { return reflect.DeepEqual(q, want) }
 		for end := time.Now().Add(20 * time.Second); !slices.ContainsFunc(mustRead(t, c).Found.Queues, wanted); {
 			if time.Sleep(100 * time.Millisecond); time.Now().After(end) {
 				t.Fatalf("%s: got %+v, want %+v", option, mustRead(t, c).Found.Queues, want)

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,28 +28,28 @@ func (l *haproxyLoad) add(row statsRow) {
 }
 
 // queuesOf estimates a wait by how fast the queue moves. HAProxy's own qtime knows only the clients that got through.
-func queuesOf(pools []*haproxyPool) (queues []clue.Queue) {
+func queuesOf(pools []*haproxyPool) (queues []model.Queue) {
 	for _, p := range pools {
 		switch l := p.load; {
 		case l.limit > 0 && l.waiting > 0:
 			wait := time.Duration(l.waiting) * time.Second / time.Duration(max(l.admitted, 1))
-			queues = append(queues, clue.Queue{Pool: p.name, Limit: l.limit, Waiting: int(l.waiting), Wait: wait})
+			queues = append(queues, model.Queue{Pool: p.name, Limit: l.limit, Waiting: int(l.waiting), Wait: wait})
 		case l.frontendLimit > 0:
-			queues = append(queues, clue.Queue{Pool: p.name, Limit: l.frontendLimit, Frontend: true})
+			queues = append(queues, model.Queue{Pool: p.name, Limit: l.frontendLimit, Frontend: true})
 		}
 	}
 	return queues
 }
 
 // globalQueue returns the queue of an HAProxy that has reached its global maxconn, from the answer to "show info".
-func globalQueue(info string) []clue.Queue {
+func globalQueue(info string) []model.Queue {
 	number := func(name string) int64 {
 		_, rest, _ := strings.Cut(info, "\n"+name+": ")
 		value, _, _ := strings.Cut(rest, "\n")
 		return model.ParseNum(value).V
 	}
 	if limit := number("Maxconn"); limit > 0 && number("CurrConns") >= limit {
-		return []clue.Queue{{Pool: "the global maxconn", Limit: limit, Frontend: true}}
+		return []model.Queue{{Pool: "the global maxconn", Limit: limit, Frontend: true}}
 	}
 	return nil
 }

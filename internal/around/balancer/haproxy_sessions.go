@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -98,8 +97,8 @@ func (r *runtimeSocket) ClientOf(ctx context.Context, seenAs string) (string, er
 
 // Origins returns the clients of each HAProxy with a runtime socket, by the host and port that the servers see. With an
 // error, it still returns those of the other balancers.
-func Origins(ctx context.Context, all []Client) (origins map[string]clue.Origin, failed error) {
-	origins = map[string]clue.Origin{}
+func Origins(ctx context.Context, all []Client) (origins map[string]model.ClientOrigin, failed error) {
+	origins = map[string]model.ClientOrigin{}
 	for _, c := range all {
 		if proxy, is := c.(*proxySQL); is {
 			if err := proxy.addOrigins(ctx, origins); err != nil {
@@ -117,7 +116,7 @@ func Origins(ctx context.Context, all []Client) (origins map[string]clue.Origin,
 		for seenAs, s := range sessions {
 			host := model.WithoutPort(s.client)
 			if isHAProxyName(host) {
-				origins[seenAs] = clue.Origin{
+				origins[seenAs] = model.ClientOrigin{
 					Host: host, Balancer: socket.settings.Name, Stream: s.id, Address: s.client,
 				}
 			}

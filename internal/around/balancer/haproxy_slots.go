@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
 )
 
 // EndClosed frees the slots of those of some HAProxy sessions whose server has just closed the connection. It returns
 // the commands that took effect. Without a socket of level admin, it does nothing.
-func EndClosed(ctx context.Context, c Client, sessions []clue.Origin) (sent []string, err error) {
+func EndClosed(ctx context.Context, c Client, sessions []model.ClientOrigin) (sent []string, err error) {
 	const (
 		// A client that notices the close ends its session itself. It must be gone before we look, since the next
 		// session gets its ID.
@@ -36,7 +36,7 @@ func EndClosed(ctx context.Context, c Client, sessions []clue.Origin) (sent []st
 	}
 	for look := 0; look < looks && len(sessions) > 0; look++ {
 		time.Sleep(settles)
-		var stillOpen []clue.Origin
+		var stillOpen []model.ClientOrigin
 		for some := range slices.Chunk(sessions, atOnce) {
 			ended, open, err := s.endClosed(ctx, some)
 			sent, stillOpen = append(sent, ended...), append(stillOpen, open...)
@@ -50,7 +50,7 @@ func EndClosed(ctx context.Context, c Client, sessions []clue.Origin) (sent []st
 }
 
 // endClosed also returns the sessions whose server side is still open.
-func (s *session) endClosed(ctx context.Context, some []clue.Origin) (sent []string, open []clue.Origin, err error) {
+func (s *session) endClosed(ctx context.Context, some []model.ClientOrigin) (sent []string, open []model.ClientOrigin, err error) {
 	var shutdowns []string
 	shows := make([]string, len(some))
 	for i, o := range some {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -50,7 +49,7 @@ func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
 		return Reading{}, err
 	}
 	queues := append(queuesOf(pools), globalQueue(answers[4])...)
-	reading := Reading{Backends: backendsOf(pools), Found: clue.AtBalancer{Queues: queues}}
+	reading := Reading{Backends: backendsOf(pools), Found: model.AtBalancer{Queues: queues}}
 	level := strings.TrimSpace(answers[3])
 	reading.Found.ListsSessions = level != "user"
 	if level == "user" || level == "operator" {

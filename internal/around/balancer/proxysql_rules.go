@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
@@ -31,9 +30,9 @@ type Proxy interface {
 	AddRule(ctx context.Context, rule Rule) error
 	// RemoveRule takes back all that a rule has changed, and leaves other people's pending edits pending. It can be
 	// repeated after an error, by any galeratop. For the zero rule, it only puts back the edits that were set aside.
-	RemoveRule(ctx context.Context, rule clue.QueryRule) error
+	RemoveRule(ctx context.Context, rule model.QueryRule) error
 	// Hits counts the statements that a rule has matched since the rules were loaded. It is unknown if the rule is gone.
-	Hits(ctx context.Context, rule clue.QueryRule) (model.Num, error)
+	Hits(ctx context.Context, rule model.QueryRule) (model.Num, error)
 }
 
 // Proxies returns the ProxySQLs among some balancers.
@@ -56,7 +55,7 @@ type Digest struct {
 
 // Rule diverts some digests of one account, or rolls back the transactions that send them.
 type Rule struct {
-	clue.QueryRule
+	model.QueryRule
 	Digests []string
 }
 
@@ -102,14 +101,14 @@ var (
 )
 
 // nameOf is how the comments of a rule's rows begin.
-func nameOf(rule clue.QueryRule) string {
+func nameOf(rule model.QueryRule) string {
 	return commentStart + rule.By + " until " + rule.Until.UTC().Format(time.RFC3339)
 }
 
-func rowsOf(rule clue.QueryRule) string { return "comment LIKE " + quote.SQLite(nameOf(rule)+"%") }
+func rowsOf(rule model.QueryRule) string { return "comment LIKE " + quote.SQLite(nameOf(rule)+"%") }
 
 // commentOf has all that a console on another machine needs to name the rule, and to take it back.
-func commentOf(rule clue.QueryRule) string {
+func commentOf(rule model.QueryRule) string {
 	const textLength = 200
 	comment := nameOf(rule)
 	if rule.Wait > 0 {
@@ -130,7 +129,7 @@ func (s *proxySetup) addOwnRule(r ask.Row) {
 	if err != nil {
 		return
 	}
-	rule := clue.QueryRule{
+	rule := model.QueryRule{
 		By: parts[1], Until: until, Wait: time.Duration(model.ParseNum(parts[3]).V) * time.Millisecond, Text: parts[4],
 		User: r.Word(1, maxName), Digest: r.Word(2, maxName), Diverts: r.Num(3).V == emptyHostgroup,
 	}
@@ -172,7 +171,7 @@ func (r Rule) Statements() []string {
 }
 
 // Removal returns what a person runs to remove a rule.
-func Removal(rule clue.QueryRule) []string {
+func Removal(rule model.QueryRule) []string {
 	rows := []string{deleteRule(rule), queryRules.load}
 	if rule.Wait == 0 {
 		return rows
@@ -180,7 +179,7 @@ func Removal(rule clue.QueryRule) []string {
 	return append([]string{changeWait(ShortWait, rule.Wait), variables.load}, rows...)
 }
 
-func deleteRule(rule clue.QueryRule) string {
+func deleteRule(rule model.QueryRule) string {
 	return "DELETE FROM mysql_query_rules WHERE " + rowsOf(rule)
 }
 
@@ -198,7 +197,7 @@ func (s *proxySetup) usualWait() time.Duration {
 	return s.wait
 }
 
-func shortensWait(r clue.QueryRule) bool { return r.Wait > 0 }
+func shortensWait(r model.QueryRule) bool { return r.Wait > 0 }
 
 // ErrDigestsAbort is for the releases that lose a digest's text during one reading, and abort at the next, which may
 // be that of the site's monitoring (ProxySQL issue 4399).
@@ -290,7 +289,7 @@ func (p *proxySQL) insertRule(ctx context.Context, rule Rule) error {
 }
 
 // RemoveRule implements Proxy. The rows go last, so that any console finds the rule until all is back.
-func (p *proxySQL) RemoveRule(ctx context.Context, rule clue.QueryRule) error {
+func (p *proxySQL) RemoveRule(ctx context.Context, rule model.QueryRule) error {
 	return p.edit(ctx, func(ctx context.Context) error {
 		at := slices.IndexFunc(p.setup.rules, rule.Same)
 		if at >= 0 {
@@ -307,8 +306,8 @@ func (p *proxySQL) RemoveRule(ctx context.Context, rule clue.QueryRule) error {
 }
 
 // restoreWait leaves that to the last of several diversions.
-func (p *proxySQL) restoreWait(ctx context.Context, rule clue.QueryRule) error {
-	needsIt := func(other clue.QueryRule) bool { return shortensWait(other) && !other.Same(rule) }
+func (p *proxySQL) restoreWait(ctx context.Context, rule model.QueryRule) error {
+	needsIt := func(other model.QueryRule) bool { return shortensWait(other) && !other.Same(rule) }
 	if !shortensWait(rule) || slices.ContainsFunc(p.setup.rules, needsIt) {
 		return nil
 	}
@@ -319,7 +318,7 @@ func (p *proxySQL) restoreWait(ctx context.Context, rule clue.QueryRule) error {
 }
 
 // Hits implements Proxy.
-func (p *proxySQL) Hits(ctx context.Context, rule clue.QueryRule) (hits model.Num, err error) {
+func (p *proxySQL) Hits(ctx context.Context, rule model.QueryRule) (hits model.Num, err error) {
 	sql := "SELECT SUM(hits) FROM stats_mysql_query_rules JOIN runtime_mysql_query_rules USING (rule_id) " +
 		"WHERE apply = 1 AND " + rowsOf(rule)
 	err = p.withSession(ctx, func() error { return p.each(ctx, sql, 1, func(r ask.Row) { hits = r.Num(0) }) })

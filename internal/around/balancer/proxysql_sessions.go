@@ -10,10 +10,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/scrub"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Session is a client of ProxySQL that has a connection to a server, or waits for one.
@@ -118,12 +117,12 @@ func (p *proxySQL) EndUnused(ctx context.Context, ids []uint64, idleFor time.Dur
 // EndSession returns the statement for the admin port that ends a client's session.
 func EndSession(id uint64) string { return fmt.Sprint("KILL CONNECTION ", id) }
 
-func (p *proxySQL) addOrigins(ctx context.Context, origins map[string]clue.Origin) error {
+func (p *proxySQL) addOrigins(ctx context.Context, origins map[string]model.ClientOrigin) error {
 	return p.withSetup(ctx, func() error {
 		all, err := p.readSessions(ctx, 1)
 		for _, s := range all {
 			if s.SeenAs != "" {
-				origins[s.SeenAs] = clue.Origin{
+				origins[s.SeenAs] = model.ClientOrigin{
 					Host: s.Host, Balancer: p.settings.Name, Session: s.ID, InUse: s.inUse(),
 				}
 			}
@@ -133,7 +132,7 @@ func (p *proxySQL) addOrigins(ctx context.Context, origins map[string]clue.Origi
 }
 
 // readQueues asks for the sessions only while a pool is full, since that holds up each of ProxySQL's threads in turn.
-func (p *proxySQL) readQueues(ctx context.Context, state *proxyState) (queues []clue.Queue, err error) {
+func (p *proxySQL) readQueues(ctx context.Context, state *proxyState) (queues []model.Queue, err error) {
 	const textLength = 300
 	full := fullPools(p.setup, state)
 	if len(full) == 0 {
@@ -173,9 +172,9 @@ func fullPools(setup *proxySetup, state *proxyState) map[int64]int64 {
 	return limits
 }
 
-func queueOf(group int64, sessions []Session) clue.Queue {
-	q := clue.Queue{Pool: strconv.FormatInt(group, 10)}
-	idle, running := map[clue.Occupant]int{}, map[clue.Occupant]int{}
+func queueOf(group int64, sessions []Session) model.Queue {
+	q := model.Queue{Pool: strconv.FormatInt(group, 10)}
+	idle, running := map[model.Occupant]int{}, map[model.Occupant]int{}
 	var forms sqltext.Forms
 	for _, s := range sessions {
 		if s.hostgroup != group {
@@ -190,24 +189,24 @@ func queueOf(group int64, sessions []Session) clue.Queue {
 		case s.idle && s.Time >= time.Second && s.inTransaction:
 			q.InTransaction++
 		case !s.inUse() && s.Time >= time.Second:
-			idle[clue.Occupant{User: s.User, Host: s.Host}]++
+			idle[model.Occupant{User: s.User, Host: s.Host}]++
 		case s.Statement != "":
-			running[clue.Occupant{User: s.User, Form: forms.Of(s.Statement)}]++
+			running[model.Occupant{User: s.User, Form: forms.Of(s.Statement)}]++
 		}
 	}
 	q.Idle, q.Running = commonest(idle), commonest(running)
 	return q
 }
 
-func (s *Session) connection() clue.Connection {
-	c := clue.Connection{ID: s.ID, User: s.User, Host: s.Host, InUse: s.inUse()}
+func (s *Session) connection() model.Connection {
+	c := model.Connection{ID: s.ID, User: s.User, Host: s.Host, InUse: s.inUse()}
 	if s.idle {
 		c.Idle = s.Time
 	}
 	return c
 }
 
-func commonest(counts map[clue.Occupant]int) (most clue.Occupant) {
+func commonest(counts map[model.Occupant]int) (most model.Occupant) {
 	for o, count := range counts {
 		if count > most.Count || (count == most.Count && o.Host+o.Form < most.Host+most.Form) {
 			most, most.Count = o, count

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -55,7 +54,7 @@ type proxySetup struct {
 	clustered bool                     // it has peers in a ProxySQL Cluster
 	readOnly  string
 	limits    map[proxyKey]int64 // max_connections, like weights
-	rules     []clue.QueryRule   // that a galeratop has added
+	rules     []model.QueryRule  // that a galeratop has added
 
 	digests, multiplexes bool // mysql-query_digests and mysql-multiplexing
 	digestLength         int

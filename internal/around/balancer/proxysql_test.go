@@ -15,10 +15,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 const db1, db2, db3 = "db1:3306", "db2:3306", "db3:3306"
@@ -444,17 +443,17 @@ func TestAFullPoolOfProxySQLNamesWhatOccupiesIt(t *testing.T) {
 	}
 	tables["stats_mysql_processlist"] = append(tables["stats_mysql_processlist"],
 		session("Sleep", "2", ""), session("Query", "3", "CALL pay(1)"), session("Connect", "", ""))
-	idle := clue.Connection{User: "shop", Host: "web7", Idle: 7 * time.Second}
-	connections := []clue.Connection{idle, idle, {User: "shop", Host: "web7", InUse: true}}
+	idle := model.Connection{User: "shop", Host: "web7", Idle: 7 * time.Second}
+	connections := []model.Connection{idle, idle, {User: "shop", Host: "web7", InUse: true}}
 	for _, flags := range []string{"16", "36", "64"} { // LOCK TABLES, a temporary table and a variable, GET_LOCK
 		holder := session("Sleep", flags, "")
 		holder["status_flags"], idle.InUse = flags, true
 		tables["stats_mysql_processlist"] = append(tables["stats_mysql_processlist"], holder)
 		connections = append(connections, idle)
 	}
-	want := []clue.Queue{{
-		Pool: "10", Limit: 3, Waiting: 1, Wait: 7 * time.Second, Idle: clue.Occupant{User: "shop", Host: "web7", Count: 2},
-		Running: clue.Occupant{User: "shop", Form: sqltext.Normalise("CALL pay(1)"), Count: 1},
+	want := []model.Queue{{
+		Pool: "10", Limit: 3, Waiting: 1, Wait: 7 * time.Second, Idle: model.Occupant{User: "shop", Host: "web7", Count: 2},
+		Running: model.Occupant{User: "shop", Form: sqltext.Normalise("CALL pay(1)"), Count: 1},
 
 		Connections: connections,
 	}}

@@ -15,12 +15,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
+	"github.com/galeratop/galeratop/model"
 )
 
 const search, asText, errTimeout = "SELECT v FROM t WHERE v = ?", "SELECT v FROM t WHERE v = 2", 9001
@@ -68,7 +68,7 @@ func (s *ruleSite) ruleFor(text string, diverts bool) balancer.Rule {
 	if at < 0 {
 		s.t.Fatalf("%q has no digest among %v: %v", text, digests, err)
 	}
-	own := clue.QueryRule{
+	own := model.QueryRule{
 		By: "o'dba@ops1", User: "shop", Until: time.Now().Truncate(time.Second), Diverts: diverts, Text: text,
 	}
 	return balancer.Rule{QueryRule: own, Digests: []string{digests[at].ID}}

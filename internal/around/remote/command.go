@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // These bound the wait for another host's word. That host may be down, which only a change waits long enough to learn.

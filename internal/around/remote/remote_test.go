@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/around/member"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // box is a machine as far as it is asked who it is.

@@ -9,11 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/around/member"
-	"github.com/galeratop/galeratop/internal/server/access"
-	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // server is how SQL gets to the server of a host.

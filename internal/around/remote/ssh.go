@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // SSH reaches hosts, and the sockets of their servers, with the person's own ssh.

@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/backup"
 )
 
 func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {

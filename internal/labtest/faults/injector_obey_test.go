@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // obey takes the first step that can hurt, and sees how the clients fare. before is their commits per second.

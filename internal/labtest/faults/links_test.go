@@ -15,7 +15,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
@@ -126,7 +125,7 @@ func (l *cutLab) steadyChecks() (withHosts, alone *model.Snapshot, views map[str
 
 func (l *cutLab) checkComponents(s *model.Snapshot, views map[string]string, mayDoubt bool) {
 	for _, a := range s.Nodes {
-		c := lookup.ComponentOf(s, a.ID)
+		c := model.ComponentOf(s, a.ID)
 		if c == nil {
 			l.Fatalf("%s is in no component", a.Name)
 		}

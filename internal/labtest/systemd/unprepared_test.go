@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
@@ -316,7 +315,7 @@ func TestUnderSystemdAColleagueKnowsWhoWasGivenUp(t *testing.T) {
 			"XDG_STATE_HOME=/root/"+colleague+" "+unprepared+"check --format json --ssh admin@db2.shop")
 		s, err := model.ReadSnapshot([]byte(text))
 		must(t, err)
-		return lookup.Names(lookup.Where(s.Nodes, func(n *model.Node) bool { return s.GivenUp(n.ID) }))
+		return model.Names(model.NodesWhere(s.Nodes, func(n *model.Node) bool { return s.GivenUp(n.ID) }))
 	}
 	if names := givenUp("bob"); len(names) != 1 || !strings.HasPrefix(names[0], "db3") {
 		t.Errorf("given up: %v", names)

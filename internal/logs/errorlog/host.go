@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Host is what a node's host tells about its server: the error log, and what has been read beside it.
@@ -88,7 +88,7 @@ func (h *Host) FailedAsDonor() bool {
 }
 
 // Full reports whether the data directory's file system has no room to speak of.
-func (h *Host) Full() bool { return clue.NoRoom(h.Free, h.Total) }
+func (h *Host) Full() bool { return model.NoRoom(h.Free, h.Total) }
 
 // add puts a line of another file among the events, after those of the same time.
 func (h *Host) add(file string, l Line) {

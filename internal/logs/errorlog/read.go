@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Read yields the events of a log in its order, and at most one error, last: what came before the error still holds.

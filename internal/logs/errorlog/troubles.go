@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/repair"
 )
 
 // Troubles returns what has gone wrong with a node's server since a time.

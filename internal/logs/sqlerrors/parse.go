@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/server/scrub"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/scrub"
 )
 
 // head matches the beginning of an entry, with the thread and database that sql_error_log_with_db_and_thread_info
@@ -25,8 +25,8 @@ const (
 )
 
 // Parse counts the errors in a part of the file. It leaves out the warnings.
-func Parse(text string) *clue.Errors {
-	found := &clue.Errors{From: "SQL error log"}
+func Parse(text string) *model.ClientErrors {
+	found := &model.ClientErrors{From: "SQL error log"}
 	for at := head.FindStringIndex(text); at != nil; at = head.FindStringIndex(text) {
 		text = text[at[0]:]
 		fields := head.FindStringSubmatch(text)
@@ -44,7 +44,7 @@ func Parse(text string) *clue.Errors {
 		if looksForTable || scrub.IsProbe(message) || scrub.IsProbe(statement) {
 			continue
 		}
-		e := scrub.Error(clue.Error{
+		e := scrub.Error(model.ClientError{
 			Code: code, User: fields[1], Host: cmp.Or(fields[3], fields[2]), Message: message,
 			Statement: strings.TrimSuffix(strings.TrimSpace(statement), "(null)"),
 		})

@@ -12,9 +12,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
 )
 
 const (
@@ -32,7 +31,7 @@ type File struct {
 }
 
 // Of returns the log of a node.
-func Of(hosts *actions.Hosts, n *model.Node) File { return File{hosts, n, plugin.Path(n)} }
+func Of(hosts *actions.Hosts, n *model.Node) File { return File{hosts, n, dialect.TracePath(n)} }
 
 // Next returns the log that the plugin will write once it is installed. Until then, only the option files name it.
 func Next(ctx context.Context, hosts *actions.Hosts, n *model.Node) File {
@@ -92,7 +91,7 @@ func (f File) Remove(ctx context.Context) error {
 }
 
 // Watch returns the errors of the next few seconds, or of less if stop is closed.
-func (f File) Watch(ctx context.Context, stop <-chan struct{}) (*clue.Errors, error) {
+func (f File) Watch(ctx context.Context, stop <-chan struct{}) (*model.ClientErrors, error) {
 	tail := func() (string, error) { return f.run(ctx, true, "tail", "-c", tailBytes, f.path) }
 	before, err := tail()
 	if err != nil {

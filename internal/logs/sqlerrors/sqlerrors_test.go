@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 func TestErrorsAreCountedWhateverTheirStatementsHold(t *testing.T) {
@@ -17,7 +17,7 @@ func TestErrorsAreCountedWhateverTheirStatementsHold(t *testing.T) {
 2026-03-12  9:00:02 12 shop[shop] @ localhost [] ` + "`db`" + ` ERROR 1054: Unknown column 'b' in 'x' : select b,
 c : d
 `
-	want := []clue.Error{
+	want := []model.ClientError{
 		{
 			Code: 1054, Count: 2, Message: "Unknown column 'b' in 'x'", User: "shop", Host: "localhost",
 			Statement: "select b, c : d",

@@ -16,7 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 func conclusionsOf(t *testing.T, text string, o Options, topic Topic) []Conclusion {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // IndexOf returns the change of one index that a statement makes, or nil. unfinished may be nil; its own statement

@@ -10,13 +10,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // The IDs of the actions.

@@ -10,15 +10,15 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
-	"github.com/galeratop/galeratop/internal/schema/ddl/script"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/ddl/script"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
 // CodeNotHarmless refuses to run a statement as it is.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/indexadvice"
 )
 
 // Adviser plans a statement.
 type Adviser interface {
-	Advise(context.Context, advice.Question) (*advice.Advice, error)
+	Advise(context.Context, indexadvice.Question) (*indexadvice.Advice, error)
 }
 
 // What a new index has done for its statement. They are the codes of the last move.
@@ -22,17 +22,17 @@ const (
 
 // Proof is what is seen of a statement after the change.
 type Proof struct {
-	Timing *Timing        // nil if it was not seen
-	Plan   *advice.Advice // nil if the statement's own plan could not be read
+	Timing *Timing             // nil if it was not seen
+	Plan   *indexadvice.Advice // nil if the statement's own plan could not be read
 }
 
 // Explain reads the plan of a statement that was timed, or returns nil. The adviser may be nil.
-func Explain(ctx context.Context, by Adviser, s *model.Snapshot, t *Timing) *advice.Advice {
+func Explain(ctx context.Context, by Adviser, s *model.Snapshot, t *Timing) *indexadvice.Advice {
 	n := s.Node(t.Node)
 	if by == nil || t.Example.Query == "" || n == nil || !n.Up() {
 		return nil
 	}
-	a, err := by.Advise(ctx, advice.Question{Node: n, Process: t.Example, Awaits: true})
+	a, err := by.Advise(ctx, indexadvice.Question{Node: n, Process: t.Example, Awaits: true})
 	if err != nil || a.Read == 0 || a.OfSelect {
 		return nil
 	}
@@ -54,7 +54,7 @@ func (p Proof) After() *Timing {
 
 // PassesOver reports whether the index would serve the statement, and the server does not choose it.
 func (p Proof) PassesOver(index string) bool {
-	unused := func(r advice.Reason) bool { return r.Code == advice.Unused && r.Index == index }
+	unused := func(r indexadvice.Reason) bool { return r.Code == indexadvice.Unused && r.Index == index }
 	return p.Plan != nil && slices.ContainsFunc(p.Plan.Reasons, unused)
 }
 
@@ -62,7 +62,7 @@ func (p Proof) PassesOver(index string) bool {
 func (p Proof) Judge(o *Order) string {
 	const gain = 3
 	before, after := o.Before, p.After()
-	uses := func(s advice.Step) bool { return s.Index == o.Index.Name }
+	uses := func(s indexadvice.Step) bool { return s.Index == o.Index.Name }
 	switch {
 	case after != nil && before.Rows.Known && after.Rows.Known && after.Rows.V*gain <= before.Rows.V:
 		return CodeCheap

@@ -3,16 +3,16 @@ package alter
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/schema/advice"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/indexadvice"
 )
 
 func TestWhatAnIndexHasDone(t *testing.T) {
 	o := &Order{Before: &Timing{Rows: model.N(100_000), Load: 30}}
 	o.Index = ddl.Index{Name: "new"}
-	plan := func(index string, rows int64) *advice.Advice {
-		return &advice.Advice{Read: rows, Steps: []advice.Step{{Index: index}}}
+	plan := func(index string, rows int64) *indexadvice.Advice {
+		return &indexadvice.Advice{Read: rows, Steps: []indexadvice.Step{{Index: index}}}
 	}
 	for name, c := range map[string]struct {
 		Proof

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // The sections from the first of these up to FILE I/O quote statements, accounts and rows.

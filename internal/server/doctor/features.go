@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
@@ -193,7 +192,7 @@ var gapFixes = map[string]Fix{
 func otherGaps(s *model.Snapshot, n *model.Node) (checks []Check) {
 	for _, u := range s.NotSeen {
 		fix, known := gapFixes[u.ID]
-		toldElsewhere := u.Needs == clue.NeedsGrant || u.Needs == clue.NeedsHost
+		toldElsewhere := u.Needs == model.NeedsGrant || u.Needs == model.NeedsHost
 		if known && !toldElsewhere && slices.Contains(u.Nodes, n.ID) {
 			text := "the check of " + u.What + " (" + model.Printable(u.Why, 300) + ")"
 			checks = append(checks, Check{ID: cmp.Or(u.Source, u.ID), Status: Optional, Text: text, Fix: fix})

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/backup/source"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 const withoutHost = "starting, stopping and recovering servers, rolling restarts, error logs, the position of a stopped node, " +

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	needs "github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
 )
 
 // privilege is a grant and what it is for.
@@ -141,7 +141,7 @@ func beyondWatching(s *model.Server) []privilege {
 	}
 	if s.Flavour == model.FlavourMariaDB {
 		all = append(all, privilege{
-			id: "trace", purpose: tracing, names: plugin.Privileges, on: plugin.Table,
+			id: "trace", purpose: tracing, names: dialect.Privileges, on: dialect.Table,
 			without: "check --trace, which shows the errors that clients get",
 		})
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // slack allows for whole seconds, and for lists that were read one after the other.

@@ -10,20 +10,19 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // Reader is Read or ReadWithRate. running is the server's threads.
-type Reader func(ctx context.Context, s *ask.Session, running []model.Process) (*clue.Procedures, error)
+type Reader func(ctx context.Context, s *ask.Session, running []model.Process) (*model.Procedures, error)
 
 // Read costs one statement on a server that has never run a CALL. What the account may not read is left out.
-func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *clue.Procedures, err error) {
-	known = &clue.Procedures{Bodies: map[string]string{}, Functions: map[string]string{}}
+func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *model.Procedures, err error) {
+	known = &model.Procedures{Bodies: map[string]string{}, Functions: map[string]string{}}
 	if known.Calls, err = countCalls(ctx, s); err != nil {
 		return nil, err
 	}
@@ -46,10 +45,10 @@ func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *
 }
 
 // ReadWithRate is Read, and then counts the CALLs for a second if nothing else can tell.
-func ReadWithRate(ctx context.Context, s *ask.Session, running []model.Process) (*clue.Procedures, error) {
+func ReadWithRate(ctx context.Context, s *ask.Session, running []model.Process) (*model.Procedures, error) {
 	began := time.Now()
 	known, err := Read(ctx, s, running)
-	hidden := func(schema string) bool { return !culprit.HasStaticBodies(known, schema) }
+	hidden := func(schema string) bool { return !overload.HasStaticBodies(known, schema) }
 	if err != nil || known.Calls == 0 || known.Traced || !slices.ContainsFunc(schemasOf(running), hidden) {
 		return known, err
 	}
@@ -66,11 +65,11 @@ func MayUse(ctx context.Context, s *ask.Session, table string) bool {
 		return false
 	}
 	called, _, err := readBodies(ctx, s, "db NOT IN ('mysql', 'sys')")
-	return err != nil || culprit.MayName(called, table)
+	return err != nil || overload.MayName(called, table)
 }
 
 // AddProxied adds what the ProxySQLs among some balancers show. One that does not answer gives no sign.
-func AddProxied(ctx context.Context, known *clue.Procedures, balancers []balancer.Client) {
+func AddProxied(ctx context.Context, known *model.Procedures, balancers []balancer.Client) {
 	if known == nil || known.Calls == 0 {
 		return
 	}
@@ -79,8 +78,8 @@ func AddProxied(ctx context.Context, known *clue.Procedures, balancers []balance
 	for _, p := range balancer.Proxies(balancers) {
 		sessions, _ := p.Sessions(ctx)
 		for _, s := range sessions {
-			if culprit.IsCall(s.Statement) {
-				known.Proxied = append(known.Proxied, culprit.Port(s.SeenAs))
+			if overload.IsCall(s.Statement) {
+				known.Proxied = append(known.Proxied, overload.Port(s.SeenAs))
 			}
 		}
 	}
@@ -147,7 +146,7 @@ func withUsedFunctions(bodies string, functions map[string]string) (called, rest
 	return bodies + called, rest
 }
 
-func readNested(ctx context.Context, s *ask.Session, known *clue.Procedures) error {
+func readNested(ctx context.Context, s *ask.Session, known *model.Procedures) error {
 	const sql = `SELECT e.EVENT_NAME, LEFT(t.PROCESSLIST_INFO, 1024) AS INFO
  FROM performance_schema.events_statements_current e JOIN performance_schema.threads t USING (THREAD_ID)
  WHERE e.END_EVENT_ID IS NULL AND (e.EVENT_NAME = 'statement/sql/call_procedure' OR e.OBJECT_TYPE = 'PROCEDURE'

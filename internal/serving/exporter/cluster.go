@@ -3,10 +3,9 @@ package exporter
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/around/backup"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/backup"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 func clusterFamilies() []family {
@@ -19,7 +18,7 @@ func clusterFamilies() []family {
 		{
 			name:    "primary_components",
 			help:    "How many of those groups are Primary. A sound cluster has 1.",
-			collect: ofGroup(func(s *model.Snapshot) model.Real { return count(len(lookup.Primaries(s))) }),
+			collect: ofGroup(func(s *model.Snapshot) model.Real { return count(len(model.Primaries(s))) }),
 		},
 		{
 			name:    "split_brain",
@@ -62,7 +61,7 @@ func splitBrain(s *model.Snapshot) model.Real {
 		return truth(true)
 	}
 	mayBeApart := func(n *model.Node) bool { return judge.IsAway(n) && !n.Defunct() }
-	if s.Looking || len(lookup.Primaries(s)) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
+	if s.Looking || len(model.Primaries(s)) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
 		return model.Real{}
 	}
 	return truth(false)

@@ -3,11 +3,10 @@ package exporter
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/headroom"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/headroom"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 func nodeFamilies() []family {
@@ -97,7 +96,7 @@ func collectLimits(v *view, add adder) {
 func collectSources(v *view, add adder) {
 	for _, n := range v.Nodes {
 		for _, r := range n.Found.Readings {
-			add(truth(r.State == clue.Complete), n.Name, r.Source)
+			add(truth(r.State == model.Complete), n.Name, r.Source)
 		}
 	}
 }
@@ -126,8 +125,8 @@ func collectStates(v *view, add adder) {
 }
 
 func collectStandings(v *view, add adder) {
-	places := make([]string, len(clue.Places))
-	for i, place := range clue.Places {
+	places := make([]string, len(model.Places))
+	for i, place := range model.Places {
 		places[i] = string(place)
 	}
 	for _, n := range v.members.Nodes {

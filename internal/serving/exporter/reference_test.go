@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/internal/testkit/promise"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
 )
 
 var update = flag.Bool("update", false, "write the manual's list of metrics anew")

@@ -1,8 +1,8 @@
 package exporter
 
 import (
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 func verdictFamilies() []family {

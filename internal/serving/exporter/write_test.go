@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 // scraped maps series to their values. Its keys lack the prefix and the cluster: `node_up{node="db1",role="member"}`.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
 )
 
 // state changes a snapshot of three Synced nodes.

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
 )
 
 var errRefused = errors.New("503")

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // settling is how long a node that is Synced again may take to get its clients back.

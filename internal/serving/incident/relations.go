@@ -3,12 +3,11 @@ package incident
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // isAboutMargin reports whether a finding says that the members which are left have no margin. It names those, and
@@ -74,11 +73,11 @@ func nodesOut(s *model.Snapshot, f *model.Finding) []string {
 	case !f.Recover || f.Cluster != "":
 		return nil
 	case isFault(f) && !quorumIsSafe(s):
-		return lookup.IDs(s.Nodes)
+		return model.IDs(s.Nodes)
 	}
 	isThere := func(id string) bool { return s.Node(id) == nil || s.Node(id).Synced() }
 	if isAboutMargin(f) {
-		return slices.DeleteFunc(lookup.IDs(s.Members().Nodes), isThere)
+		return slices.DeleteFunc(model.IDs(s.Members().Nodes), isThere)
 	}
 	return slices.DeleteFunc(slices.Clone(f.Nodes), isThere)
 }
@@ -132,7 +131,7 @@ func isWorse(s *model.Snapshot, f *model.Finding, p *Problem) bool {
 func followsFromAbsence(s *model.Snapshot, f *model.Finding, absent func(id string) bool) bool {
 	nodes := f.Nodes
 	if isAboutMargin(f) || (len(nodes) == 0 && isFault(f)) {
-		nodes = lookup.IDs(s.Members().Nodes)
+		nodes = model.IDs(s.Members().Nodes)
 	}
 	// A fault on any other node is a failure of its own. A risk may also name healthy nodes.
 	failsToo := func(id string) bool {

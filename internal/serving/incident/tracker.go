@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
 )
 
 const (

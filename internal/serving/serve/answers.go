@@ -9,9 +9,9 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/serving/exporter"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // answer is the reply to one question, ready in both protocols.

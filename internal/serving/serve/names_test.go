@@ -3,9 +3,9 @@ package serve
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestNodesAreFoundByWhatPeopleWriteInABalancer(t *testing.T) {

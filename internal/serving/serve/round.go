@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Policy says which nodes are fit for clients.

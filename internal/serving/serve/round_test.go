@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 const everyNode = "db1 db2 db3"

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // splitWorld has db1 apart from the others, and an instance that saw it happen.

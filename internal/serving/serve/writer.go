@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Instances do not talk to each other. They agree on the writer because they go by what all of them see: where the writes

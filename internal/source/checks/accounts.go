@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
@@ -20,9 +19,9 @@ import (
 const readsAccounts = "SELECT ON mysql.user"
 
 func (c *Site) accountLimits() source.Source {
-	return bySQL(c, &source.Of[[]clue.UserLimit]{
+	return bySQL(c, &source.Of[[]model.UserLimit]{
 		ID: "account-limits", What: "the limits of accounts", Applies: source.Answers, Grant: readsAccounts, Every: seldom,
-		Put: func(j source.Job, known []clue.UserLimit) { j.Node.Found.AccountLimits = known },
+		Put: func(j source.Job, known []model.UserLimit) { j.Node.Found.AccountLimits = known },
 	}, readAccounts)
 }
 
@@ -32,7 +31,7 @@ type account struct {
 	used, most int64  // most is 0 if it has no limit
 }
 
-func readAccounts(ctx context.Context, session *ask.Session, j source.Job) (all []clue.UserLimit, err error) {
+func readAccounts(ctx context.Context, session *ask.Session, j source.Job) (all []model.UserLimit, err error) {
 	const sql, most = "SELECT User, Host, max_user_connections FROM mysql.user", 100_000
 	byName, global := map[string][]account{}, max(model.ParseNum(j.Node.Setting("max_user_connections")).V, 0)
 	err = session.Rows(ctx, sql, most, func(r ask.Row) {
@@ -43,7 +42,7 @@ func readAccounts(ctx context.Context, session *ask.Session, j source.Job) (all 
 	for _, user := range slices.Sorted(maps.Keys(byName)) {
 		switch own := byName[user]; {
 		case len(own) == 1 && own[0].most != global:
-			all = append(all, clue.UserLimit{User: user, Most: own[0].most})
+			all = append(all, model.UserLimit{User: user, Most: own[0].most})
 		case len(own) > 1 && slices.ContainsFunc(own, func(a account) bool { return a.most > 0 }):
 			shared = append(shared, user)
 		}
@@ -62,7 +61,7 @@ func readAccounts(ctx context.Context, session *ask.Session, j source.Job) (all 
 	})
 	for _, user := range shared {
 		for _, a := range byName[user] {
-			all = append(all, clue.UserLimit{User: user, Most: a.most, Used: &a.used})
+			all = append(all, model.UserLimit{User: user, Most: a.most, Used: &a.used})
 		}
 	}
 	return all, err

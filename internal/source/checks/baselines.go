@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
@@ -13,7 +12,7 @@ import (
 // baselineStore hands the baselines of a lasting fault to the next process. By then the fault is part of the server's
 // own average, and would pass for a habit.
 type baselineStore struct {
-	file statefile.File[map[string][]clue.Baseline] // by baselineKey
+	file statefile.File[map[string][]model.Baseline] // by baselineKey
 	disk statefile.Errand
 }
 
@@ -21,10 +20,10 @@ func (c *Site) baselines() []source.Source {
 	store := &baselineStore{}
 	store.file.Path = statefile.In(c.StateDir, "baselines.json")
 	return []source.Source{
-		&source.Of[map[string][]clue.Baseline]{
+		&source.Of[map[string][]model.Baseline]{
 			ID: "baselines", ForCluster: true, Every: often, Timeout: timeout, Wait: source.UsualWait,
 			Read: store.load,
-			Put: func(j source.Job, all map[string][]clue.Baseline) {
+			Put: func(j source.Job, all map[string][]model.Baseline) {
 				for _, n := range j.Nodes {
 					n.Found.Baselines = all[baselineKey(n)]
 				}
@@ -41,15 +40,15 @@ func (c *Site) baselines() []source.Source {
 // baselineKey has the history, since the pods of two clusters can have the same address.
 func baselineKey(n *model.Node) string { return n.ID + " " + n.Status().ClusterStateUUID }
 
-func exceeded(s *model.Snapshot) (all []clue.Baseline) {
+func exceeded(s *model.Snapshot) (all []model.Baseline) {
 	for i := range s.Findings {
 		all = append(all, s.Findings[i].Blame.Baselines...)
 	}
 	return all
 }
 
-func (s *baselineStore) load(_ context.Context, _ source.Job, into *map[string][]clue.Baseline) error {
-	var all map[string][]clue.Baseline
+func (s *baselineStore) load(_ context.Context, _ source.Job, into *map[string][]model.Baseline) error {
+	var all map[string][]model.Baseline
 	var err error
 	if !s.disk.Try(statefile.Patience, func() { all, err = s.file.Read() }) {
 		return source.ErrStateHangs
@@ -63,7 +62,7 @@ func (s *baselineStore) load(_ context.Context, _ source.Job, into *map[string][
 func (s *baselineStore) save(_ context.Context, j source.Job, _ *struct{}) error {
 	var err error
 	update := func() {
-		_, err = s.file.Update(func(all *map[string][]clue.Baseline) bool {
+		_, err = s.file.Update(func(all *map[string][]model.Baseline) bool {
 			*all = withBaselines(*all, j.Snapshot)
 			return true
 		})
@@ -75,8 +74,8 @@ func (s *baselineStore) save(_ context.Context, j source.Job, _ *struct{}) error
 }
 
 // withBaselines returns those of the snapshot's findings, and the stored ones that have not expired.
-func withBaselines(stored map[string][]clue.Baseline, s *model.Snapshot) map[string][]clue.Baseline {
-	all := map[string][]clue.Baseline{}
+func withBaselines(stored map[string][]model.Baseline, s *model.Snapshot) map[string][]model.Baseline {
+	all := map[string][]model.Baseline{}
 	for _, b := range exceeded(s) {
 		if n := s.Node(b.Node); n != nil {
 			all[baselineKey(n)] = append(all[baselineKey(n)], b)
@@ -84,7 +83,7 @@ func withBaselines(stored map[string][]clue.Baseline, s *model.Snapshot) map[str
 	}
 	for key, list := range stored {
 		for _, old := range list {
-			renewed := slices.ContainsFunc(all[key], func(b clue.Baseline) bool { return b.Rule == old.Rule })
+			renewed := slices.ContainsFunc(all[key], func(b model.Baseline) bool { return b.Rule == old.Rule })
 			if !renewed && !old.Expired(s.At) {
 				all[key] = append(all[key], old)
 			}

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/accountlimit"
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
+	"github.com/galeratop/galeratop/model/diagnosis"
 )
 
 func TestRulesAndSourcesNeedEachOther(t *testing.T) {

@@ -6,21 +6,20 @@ import (
 	"path"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 )
 
 // diskSpace asks MariaDB's disks plugin where there is no host to ask.
 func (c *Site) diskSpace() source.Source {
-	return bySQL(c, &source.Of[[]clue.Limit]{
+	return bySQL(c, &source.Of[[]model.ResourceLimit]{
 		ID: "disk-space", What: "disk space", Every: often,
 		Applies: func(j source.Job) bool { return j.Node.Up() && !c.Hosts.Known() },
-		Put:     func(j source.Job, known []clue.Limit) { j.Node.Found.Disks = known },
+		Put:     func(j source.Job, known []model.ResourceLimit) { j.Node.Found.Disks = known },
 	}, readDisks)
 }
 
-func readDisks(ctx context.Context, session *ask.Session, j source.Job) (all []clue.Limit, err error) {
+func readDisks(ctx context.Context, session *ask.Session, j source.Job) (all []model.ResourceLimit, err error) {
 	if session.Server.Flavour != model.FlavourMariaDB {
 		return nil, source.ErrNoHost
 	}
@@ -28,10 +27,10 @@ func readDisks(ctx context.Context, session *ask.Session, j source.Job) (all []c
 		return nil, cmp.Or(err, source.NoHost("no host access, and no disks plugin"))
 	}
 	const sql, kib = "SELECT Path, Used, Available FROM information_schema.DISKS", 1024
-	mounts := map[string]clue.Limit{}
+	mounts := map[string]model.ResourceLimit{}
 	err = session.Each(ctx, sql, 3, func(r ask.Row) {
 		used, free := r.Num(1).V*kib, r.Num(2).V*kib
-		mounts[r.Text(0, 256)] = clue.Limit{Of: clue.Room, Used: used, Most: used + free}
+		mounts[r.Text(0, 256)] = model.ResourceLimit{Of: model.Room, Used: used, Most: used + free}
 	})
 	if err != nil || len(mounts) == 0 { // without the privilege, the server lists none
 		return nil, cmp.Or(err, source.Lacks("FILE"))
@@ -50,6 +49,6 @@ func readDisks(ctx context.Context, session *ask.Session, j source.Job) (all []c
 	if all == nil {
 		return nil, source.Denied("the disks plugin does not list the server's directories", "")
 	}
-	clue.Follow(all, j.Node.Found.Disks, j.At)
+	model.Follow(all, j.Node.Found.Disks, j.At)
 	return all, nil
 }

@@ -7,11 +7,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host/resources"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/headroom"
 )
 
 var errNoProcess = source.Denied("the login does not see the server's process, see galeratop doctor", "")
@@ -21,26 +20,26 @@ func (c *Site) hostLimits() source.Source {
 	if !c.Hosts.Known() {
 		what = "the host's limits" // diskSpace speaks of the disks
 	}
-	return &source.Of[[]clue.Limit]{
+	return &source.Of[[]model.ResourceLimit]{
 		ID: "host-limits", What: what, Applies: source.Answers,
 		Every: often, Timeout: hostTimeout, Wait: source.UsualWait,
-		Read: func(ctx context.Context, j source.Job, known *[]clue.Limit) error {
+		Read: func(ctx context.Context, j source.Job, known *[]model.ResourceLimit) error {
 			return c.onHost(ctx, j.Node, func(reader *resources.Reader) error { return readHostLimits(ctx, reader, j, known) })
 		},
-		Put: func(j source.Job, known []clue.Limit) { j.Node.Found.HostLimits = known },
+		Put: func(j source.Job, known []model.ResourceLimit) { j.Node.Found.HostLimits = known },
 	}
 }
 
-func readHostLimits(ctx context.Context, reader *resources.Reader, j source.Job, known *[]clue.Limit) error {
+func readHostLimits(ctx context.Context, reader *resources.Reader, j source.Job, known *[]model.ResourceLimit) error {
 	server := resources.ServerOf(j.Node, j.At)
 	now := reader.Limits(ctx, server, directories(j.Node))
 	if err := reader.Err(); err != nil {
 		return err
 	}
-	clue.Follow(now, *known, j.At)
+	model.Follow(now, *known, j.At)
 	*known = now
 	switch {
-	case !slices.ContainsFunc(now, func(l clue.Limit) bool { return l.Of == clue.Room }):
+	case !slices.ContainsFunc(now, func(l model.ResourceLimit) bool { return l.Of == model.Room }):
 		return source.Cut("the login cannot read the free space of the data directory")
 	case !reader.Find(ctx, server):
 		return source.Cut(errNoProcess.Error())
@@ -49,7 +48,7 @@ func readHostLimits(ctx context.Context, reader *resources.Reader, j source.Job,
 }
 
 // directories returns where a server writes, its data directory first.
-func directories(n *model.Node) (dirs []clue.Dir) {
+func directories(n *model.Node) (dirs []model.Dir) {
 	for _, name := range []string{"datadir", "tmpdir", "innodb_log_group_home_dir", "log_bin_basename", "log_error"} {
 		value, _ := n.Running(name)
 		if strings.HasPrefix(name, "log_") {
@@ -57,12 +56,12 @@ func directories(n *model.Node) (dirs []clue.Dir) {
 		}
 		for dir := range strings.SplitSeq(value, ":") {
 			if path.IsAbs(dir) && !strings.HasPrefix(dir+"/", "/dev/") || strings.HasPrefix(dir, "/dev/shm") {
-				dirs = append(dirs, clue.Dir{Variable: name, Path: path.Clean(dir)})
+				dirs = append(dirs, model.Dir{Variable: name, Path: path.Clean(dir)})
 			}
 		}
 	}
 	for _, log := range headroom.QueryLogs(n) {
-		dirs = append(dirs, clue.Dir{Variable: log.Switch + "_file", Path: path.Dir(log.File)})
+		dirs = append(dirs, model.Dir{Variable: log.Switch + "_file", Path: path.Dir(log.File)})
 	}
 	return dirs
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/server/cost"
@@ -50,7 +49,7 @@ type idScan struct {
 	// A reading is complete only by what this process has seen itself.
 	seen           int       // in this pass
 	pass, lastPass time.Time // when this one began, and the last whole one
-	limits         []clue.Limit
+	limits         []model.ResourceLimit
 }
 
 // ids finds AUTO_INCREMENT counters that are far advanced. All members and replicas have the same.
@@ -96,7 +95,7 @@ func (scan *idScan) read(ctx context.Context, session *ask.Session, now time.Tim
 	if err != nil {
 		return err
 	}
-	found, end := map[table]clue.Limit{}, time.Now().Add(scanTime)
+	found, end := map[table]model.ResourceLimit{}, time.Now().Add(scanTime)
 	first, next := slices.Concat(scan.Near, inUse), scan.next(open, now)
 	count, err := scan.readCounters(ctx, session, slices.Concat(first, next), end, found)
 	if err != nil {
@@ -138,16 +137,16 @@ func (scan *idScan) advance(seen []table, all int, now time.Time) {
 }
 
 // keep replaces what was found before, except for the tables that the time did not reach.
-func (scan *idScan) keep(found map[table]clue.Limit, unread []table, now time.Time) {
+func (scan *idScan) keep(found map[table]model.ResourceLimit, unread []table, now time.Time) {
 	near := slices.SortedFunc(maps.Keys(found), func(a, b table) int {
 		x, y := found[a], found[b]
 		return cmp.Or(cmp.Compare(y.Share(), x.Share()), a.compare(b))
 	})
-	limits := make([]clue.Limit, len(near))
+	limits := make([]model.ResourceLimit, len(near))
 	for i, t := range near {
 		limits[i] = found[t]
 	}
-	clue.Follow(limits, scan.limits, now)
+	model.Follow(limits, scan.limits, now)
 	const remembered = 20
 	near = append(near, unread...)
 	scan.Near, scan.limits = near[:min(len(near), remembered)], limits
@@ -172,7 +171,7 @@ func openTables(ctx context.Context, session *ask.Session) (all, inUse []table, 
 
 // readCounters asks for one schema at a time, and returns how many tables it has reached in time.
 func (scan *idScan) readCounters(
-	ctx context.Context, session *ask.Session, tables []table, end time.Time, found map[table]clue.Limit,
+	ctx context.Context, session *ask.Session, tables []table, end time.Time, found map[table]model.ResourceLimit,
 ) (count int, err error) {
 	for count < len(tables) && time.Now().Before(end) {
 		schema, names := tables[count].Schema, []string(nil)
@@ -195,13 +194,13 @@ func (scan *idScan) isInUse(t table, idle model.Num) bool {
 
 // countersOf adds the counters that are far advanced, of tables that are in use.
 func (scan *idScan) countersOf(
-	ctx context.Context, session *ask.Session, schema string, names []string, found map[table]clue.Limit,
+	ctx context.Context, session *ask.Session, schema string, names []string, found map[table]model.ResourceLimit,
 ) error {
 	among, next := " WHERE TABLE_SCHEMA = "+quote.Literal(schema)+" AND TABLE_NAME IN ", map[string]int64{}
 	sql := "SELECT TABLE_NAME, AUTO_INCREMENT, TIMESTAMPDIFF(SECOND, UPDATE_TIME, NOW()) AS idle" +
 		" FROM information_schema.TABLES"
 	err := session.Each(ctx, sql+among+list(names), 3, func(r ask.Row) {
-		if scan.isInUse(table{schema, r.Raw(0)}, r.Num(2)) && clue.NearLargestID(float64(r.Num(1).V)) {
+		if scan.isInUse(table{schema, r.Raw(0)}, r.Num(2)) && model.NearLargestID(float64(r.Num(1).V)) {
 			next[strings.Clone(r.Raw(0))] = r.Num(1).V
 		}
 	})
@@ -210,10 +209,10 @@ func (scan *idScan) countersOf(
 	}
 	sql = "SELECT TABLE_NAME, COLUMN_TYPE FROM information_schema.COLUMNS" + among + list(slices.Sorted(maps.Keys(next)))
 	return session.Each(ctx, sql+" AND EXTRA LIKE '%auto_increment%'", 2, func(r ask.Row) {
-		used, most := next[r.Raw(0)], clue.LargestID(r.Raw(1))
+		used, most := next[r.Raw(0)], model.LargestID(r.Raw(1))
 		if most > 0 && most < math.MaxInt64 && float64(used) > most/2 {
 			t, name := table{schema, strings.Clone(r.Raw(0))}, model.Printable(schema+"."+r.Raw(0), 130)
-			found[t] = clue.Limit{Of: clue.IDs, Name: name, Used: used - 1, Most: int64(most)}
+			found[t] = model.ResourceLimit{Of: model.AutoIDs, Name: name, Used: used - 1, Most: int64(most)}
 		}
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
@@ -31,7 +30,7 @@ func TestEachProcessGoesOnWithTheScanOfTheLast(t *testing.T) {
 			for _, one := range next {
 				seen[one] = true
 			}
-			scan.keep(map[table]clue.Limit{open[7]: {Of: clue.IDs, Used: 99, Most: 100}}, nil, now)
+			scan.keep(map[table]model.ResourceLimit{open[7]: {Of: model.AutoIDs, Used: 99, Most: 100}}, nil, now)
 			scan.advance(next, len(open), now)
 			store.save("shop", scan)
 		})

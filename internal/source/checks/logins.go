@@ -9,11 +9,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host/resources"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 var errNotReady = errors.New("the node is not ready for statements")
@@ -35,7 +34,7 @@ func (c *Site) onServer(ctx context.Context, j source.Job, read func(*ask.Sessio
 }
 
 func isBusy(j source.Job) bool {
-	connections := clue.Limit{Used: j.Node.Status().ThreadsConnected.V, Most: judge.MaxConnections(j.Node)}
+	connections := model.ResourceLimit{Used: j.Node.Status().ThreadsConnected.V, Most: judge.MaxConnections(j.Node)}
 	return connections.Tight() || cost.LoadOf(j.Node.Status(), j.At).PiledUp()
 }
 

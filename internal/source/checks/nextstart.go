@@ -13,18 +13,17 @@ import (
 	"github.com/galeratop/galeratop/actions/host/resources"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // startReading is what a member's files say of its next start.
 type startReading struct {
-	faults      []clue.Start
+	faults      []model.StartFault
 	sstPassword *bool
 }
 
@@ -146,13 +145,13 @@ func (c *Site) addAccounts(ctx context.Context, j source.Job, f *preflight.Facts
 	})
 }
 
-func missingPaths(ctx context.Context, reader *resources.Reader, values map[string]string) (faults []clue.Start) {
-	all := append(optionpaths.OfServer(values), optionpaths.OfKeys(values)...)
+func missingPaths(ctx context.Context, reader *resources.Reader, values map[string]string) (faults []model.StartFault) {
+	all := append(settings.ServerPaths(values), settings.KeyPaths(values)...)
 	provider := model.ProviderOptions(values["wsrep_provider_options"])
 	tls, set := model.ParseBool(provider["socket.ssl"])
-	for _, name := range slices.Sorted(maps.Keys(optionpaths.OfProvider)) {
-		if use := optionpaths.OfProvider[name]; use != optionpaths.ReadsFile || tls || !set {
-			all = append(all, optionpaths.Path{Option: name, Value: provider[name], Use: use})
+	for _, name := range slices.Sorted(maps.Keys(settings.ProviderPaths)) {
+		if use := settings.ProviderPaths[name]; use != settings.ReadsFile || tls || !set {
+			all = append(all, settings.Path{Option: name, Value: provider[name], Use: use})
 		}
 	}
 	for _, p := range all {
@@ -161,12 +160,12 @@ func missingPaths(ctx context.Context, reader *resources.Reader, values map[stri
 		switch {
 		case file == "" || host.IsNoDataDir(p.Value):
 		case reader.Lacks(ctx, file):
-			faults = append(faults, clue.Start{
+			faults = append(faults, model.StartFault{
 				Text: needs + ", which does not exist",
 				Do:   []string{"Create it, or correct " + p.Option + " in the option files."},
 			})
-		case p.Use == optionpaths.ReadsFile && reader.Forbids(ctx, file):
-			faults = append(faults, clue.Start{
+		case p.Use == settings.ReadsFile && reader.Forbids(ctx, file):
+			faults = append(faults, model.StartFault{
 				Text: needs + ", which the server's user cannot read", Do: []string{"Correct its owner or its mode."},
 			})
 		}

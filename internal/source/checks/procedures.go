@@ -7,19 +7,18 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/internal/source"
-	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/stall"
 )
 
 // procedures begins before any finding, so that none proposes a kill first and takes it back later.
 func (c *Site) procedures() source.Source {
-	return &source.Of[*clue.Procedures]{
+	return &source.Of[*model.Procedures]{
 		ID: "procedures", Applies: source.Answers, Symptom: mayNeedKill,
 		Every: 10 * time.Second, Timeout: timeout, Wait: source.UsualWait,
-		Read: func(ctx context.Context, j source.Job, known **clue.Procedures) error {
+		Read: func(ctx context.Context, j source.Job, known **model.Procedures) error {
 			session, err := ask.Dial(ctx, c.Driver, j.Node.Address, model.Num{}) // onServer would spare a busy server
 			if err != nil {
 				return err
@@ -30,7 +29,7 @@ func (c *Site) procedures() source.Source {
 			*known = cmp.Or(now, *known)
 			return err
 		},
-		Put: func(j source.Job, known *clue.Procedures) { j.Node.Found.Procedures = known },
+		Put: func(j source.Job, known *model.Procedures) { j.Node.Found.Procedures = known },
 	}
 }
 

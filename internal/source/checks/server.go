@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
@@ -31,39 +30,39 @@ func bySQL[T any](
 }
 
 func (c *Site) timeZone() source.Source {
-	return bySQL(c, &source.Of[*clue.Zone]{
+	return bySQL(c, &source.Of[*model.Zone]{
 		ID: "time-zone", What: "the time zone", Every: seldom,
 		Applies: func(j source.Job) bool { return j.Node.InGroup() },
-		Put:     func(j source.Job, zone *clue.Zone) { j.Node.Found.Zone = zone },
+		Put:     func(j source.Job, zone *model.Zone) { j.Node.Found.Zone = zone },
 	}, readZone)
 }
 
 // readZone asks for fixed dates: two nodes may be read on either side of a change to summer time.
-func readZone(ctx context.Context, session *ask.Session, j source.Job) (zone *clue.Zone, err error) {
+func readZone(ctx context.Context, session *ask.Session, j source.Job) (zone *model.Zone, err error) {
 	offset := func(month int) string {
 		day := fmt.Sprintf("'%d-%02d-15'", j.At.Year(), month)
 		return "TIMESTAMPDIFF(MINUTE, " + day + ", CONVERT_TZ(" + day + ", '+00:00', @@GLOBAL.time_zone))"
 	}
 	err = session.Rows(ctx, "SELECT "+offset(1)+" AS january, "+offset(7)+" AS july", 1, func(r ask.Row) {
 		if r.Num(0).Known && r.Num(1).Known {
-			zone = &clue.Zone{time.Duration(r.Num(0).V) * time.Minute, time.Duration(r.Num(1).V) * time.Minute}
+			zone = &model.Zone{time.Duration(r.Num(0).V) * time.Minute, time.Duration(r.Num(1).V) * time.Minute}
 		}
 	})
 	return zone, err
 }
 
 func (c *Site) serverLimits() source.Source {
-	return bySQL(c, &source.Of[[]clue.Limit]{
+	return bySQL(c, &source.Of[[]model.ResourceLimit]{
 		ID: "server-limits", What: "the server's limits", Applies: source.Answers, Every: seldom,
-		Put: func(j source.Job, known []clue.Limit) { j.Node.Found.ServerLimits = known },
+		Put: func(j source.Job, known []model.ResourceLimit) { j.Node.Found.ServerLimits = known },
 	}, readServerLimits)
 }
 
-func readServerLimits(ctx context.Context, session *ask.Session, j source.Job) ([]clue.Limit, error) {
+func readServerLimits(ctx context.Context, session *ask.Session, j source.Job) ([]model.ResourceLimit, error) {
 	const statements = "Prepared_stmt_count"
-	files := clue.Limit{Of: clue.Descriptors, Most: model.ParseNum(j.Node.Setting("open_files_limit")).V}
-	prepared := clue.Limit{Of: clue.Prepared, Most: model.ParseNum(j.Node.Setting("max_prepared_stmt_count")).V}
-	names := append([]string{statements}, clue.DescriptorCounters...)
+	files := model.ResourceLimit{Of: model.Descriptors, Most: model.ParseNum(j.Node.Setting("open_files_limit")).V}
+	prepared := model.ResourceLimit{Of: model.Prepared, Most: model.ParseNum(j.Node.Setting("max_prepared_stmt_count")).V}
+	names := append([]string{statements}, model.DescriptorCounters...)
 	err := session.Rows(ctx, "SHOW GLOBAL STATUS WHERE Variable_name IN "+list(names), len(names), func(r ask.Row) {
 		if r.Raw(0) == statements {
 			prepared.Used = r.Num(1).V
@@ -71,7 +70,7 @@ func readServerLimits(ctx context.Context, session *ask.Session, j source.Job) (
 			files.Used += r.Num(1).V
 		}
 	})
-	return []clue.Limit{files, prepared}, err
+	return []model.ResourceLimit{files, prepared}, err
 }
 
 func list(texts []string) string {

@@ -9,19 +9,18 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/diagnosis/symptom"
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/symptom"
 )
 
 // storedRows counts the rows in the tables of other engines twice. The server's counters are the same for an INSERT
 // that such a table stores and for one that it refuses.
 func (c *Site) storedRows() source.Source {
-	return bySQL(c, &source.Of[*clue.Stored]{
+	return bySQL(c, &source.Of[*model.StoredRows]{
 		ID: "stored-rows", Applies: source.Answers, Symptom: writesMayStay, Every: 10 * time.Second,
-		Put: func(j source.Job, stored *clue.Stored) { j.Node.Found.Stored = stored },
+		Put: func(j source.Job, stored *model.StoredRows) { j.Node.Found.Stored = stored },
 	}, readStored)
 }
 
@@ -36,7 +35,7 @@ func writesMayStay(j source.Job) bool {
 	})
 }
 
-func readStored(ctx context.Context, session *ask.Session, j source.Job) (*clue.Stored, error) {
+func readStored(ctx context.Context, session *ask.Session, j source.Job) (*model.StoredRows, error) {
 	const pause = 2 * time.Second // the slowest trend has a write in that time
 	tables, global := j.Node.Sample.Slow.Tallies.Unreplicated, ask.Privileges{}
 	if err := session.Each(ctx, "SHOW GRANTS", 1, global.AddGrant); err != nil {
@@ -51,8 +50,8 @@ func readStored(ctx context.Context, session *ask.Session, j source.Job) (*clue.
 	case <-time.After(pause):
 	}
 	after, full, err := countRows(ctx, session, tables)
-	stored := &clue.Stored{Full: full}
-	stored.Whole = global.Has("SELECT") && len(after) == len(tables) && len(tables) < clue.MostOtherTables
+	stored := &model.StoredRows{Full: full}
+	stored.Whole = global.Has("SELECT") && len(after) == len(tables) && len(tables) < model.MostOtherTables
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		if after[name] != before[name] {
 			stored.Changed = append(stored.Changed, name)

@@ -11,14 +11,13 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/preflight/gather"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // following completes a source that is read on a host while a symptom lasts.
@@ -61,21 +60,21 @@ func silentButRuns(_ *model.Snapshot, n *model.Node) bool {
 }
 
 func logsItsFailures(s *model.Snapshot, n *model.Node) bool {
-	return plugin.Active(n) && slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+	return dialect.TraceActive(n) && slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
 		return f.Rule == "statements-fail" && slices.Contains(f.Nodes, n.ID)
 	})
 }
 
 func (c *Site) reachedLimits() source.Source {
-	return following(c, somethingFails, &source.Of[[]clue.Limit]{
+	return following(c, somethingFails, &source.Of[[]model.ResourceLimit]{
 		ID: "reached-limits", // hostLimits names the gap
-		Read: func(ctx context.Context, j source.Job, all *[]clue.Limit) error {
+		Read: func(ctx context.Context, j source.Job, all *[]model.ResourceLimit) error {
 			n := j.Node
 			server, dirs := resources.ServerOf(n, time.Now()), directories(n)
 			if server.DataDir == "" { // it has never let us in
 				state := c.Hosts.Inspect(ctx, n, time.Now).State
 				server.DataDir, server.Running = state.DataDir.Value.Path, state.Server.Value.Running
-				dirs = []clue.Dir{{Variable: "datadir", Path: server.DataDir}}
+				dirs = []model.Dir{{Variable: "datadir", Path: server.DataDir}}
 			}
 			server.Running = server.Running || judge.IsMember(n)
 			return c.onHost(ctx, n, func(reader *resources.Reader) error {
@@ -87,30 +86,30 @@ func (c *Site) reachedLimits() source.Source {
 	})
 }
 
-func putReached(j source.Job, all []clue.Limit) {
+func putReached(j source.Job, all []model.ResourceLimit) {
 	j.Node.Found.Limits = nil
 	for _, l := range all {
 		if l.Reached() {
 			j.Node.Found.Limits = append(j.Node.Found.Limits, l)
 		}
-		if l.Of == clue.Room && l.In.Variable == "datadir" {
+		if l.Of == model.Room && l.In.Variable == "datadir" {
 			j.Node.Found.Largest = l.Largest
 		}
 	}
 }
 
 func (c *Site) failedStart() source.Source {
-	return following(c, failsToJoin, &source.Of[*clue.Start]{
+	return following(c, failsToJoin, &source.Of[*model.StartFault]{
 		ID: "failed-start",
-		Read: func(ctx context.Context, j source.Job, fault **clue.Start) error {
+		Read: func(ctx context.Context, j source.Job, fault **model.StartFault) error {
 			*fault = c.startFault(ctx, j)
 			return nil
 		},
-		Put: func(j source.Job, fault *clue.Start) { j.Node.Found.Start = fault },
+		Put: func(j source.Job, fault *model.StartFault) { j.Node.Found.Start = fault },
 	})
 }
 
-func (c *Site) startFault(ctx context.Context, j source.Job) *clue.Start {
+func (c *Site) startFault(ctx context.Context, j source.Job) *model.StartFault {
 	v := gather.Node(ctx, &c.Hosts, j.Snapshot, j.Node)
 	if v.Code != preflight.CodeDown {
 		return nil
@@ -119,26 +118,26 @@ func (c *Site) startFault(ctx context.Context, j source.Job) *clue.Start {
 		const caution = "Do not start it before galeratop preflight agrees: a start that succeeds could do harm."
 		v.Do = slices.Insert(v.Do, 0, caution)
 	}
-	return &clue.Start{Text: v.Text, Do: v.Do}
+	return &model.StartFault{Text: v.Text, Do: v.Do}
 }
 
 func (c *Site) port() source.Source {
-	return following(c, silentButRuns, &source.Of[clue.Port]{
+	return following(c, silentButRuns, &source.Of[model.Port]{
 		ID: "port",
-		Read: func(ctx context.Context, j source.Job, open *clue.Port) error {
+		Read: func(ctx context.Context, j source.Job, open *model.Port) error {
 			switch _, port, err := net.SplitHostPort(j.Node.Address); {
 			case err != nil:
 				return source.ErrNotApplicable
 			case c.answers(ctx, j.Node, j.Node.Address):
-				*open = clue.PortOwn
+				*open = model.PortOwn
 			case c.answers(ctx, j.Node, net.JoinHostPort("127.0.0.1", port)):
-				*open = clue.PortLoopback
+				*open = model.PortLoopback
 			default:
-				*open = clue.PortUnknown
+				*open = model.PortUnknown
 			}
 			return nil
 		},
-		Put: func(j source.Job, open clue.Port) { j.Node.Found.Port = open },
+		Put: func(j source.Job, open model.Port) { j.Node.Found.Port = open },
 	})
 }
 
@@ -164,13 +163,13 @@ func (c *Site) answers(ctx context.Context, n *model.Node, address string) bool 
 
 // sqlErrors reads the site's own log of SQL errors. A recent trace takes its place.
 func (c *Site) sqlErrors() source.Source {
-	return following(c, logsItsFailures, &source.Of[*clue.Errors]{
+	return following(c, logsItsFailures, &source.Of[*model.ClientErrors]{
 		ID: "sql-error-log", What: "the SQL error log",
-		Read: func(ctx context.Context, j source.Job, logged **clue.Errors) (err error) {
+		Read: func(ctx context.Context, j source.Job, logged **model.ClientErrors) (err error) {
 			*logged, err = sqlerrors.Of(&c.Hosts, j.Node).Watch(ctx, ctx.Done())
 			return err
 		},
-		Put: func(j source.Job, logged *clue.Errors) {
+		Put: func(j source.Job, logged *model.ClientErrors) {
 			j.Node.Found.Errors = cmp.Or(c.Hosts.Traces.Of(j.Node.ID, j.At), logged)
 		},
 	})
@@ -178,7 +177,7 @@ func (c *Site) sqlErrors() source.Source {
 
 // traceLeft goes by this machine's journal: nothing on the server tells a trace from the site's own use of the plugin.
 func (c *Site) traceLeft() source.Source {
-	return following(c, func(_ *model.Snapshot, n *model.Node) bool { return plugin.Active(n) }, &source.Of[bool]{
+	return following(c, func(_ *model.Snapshot, n *model.Node) bool { return dialect.TraceActive(n) }, &source.Of[bool]{
 		ID: "trace-left",
 		Read: func(_ context.Context, j source.Job, left *bool) error {
 			*left = c.TraceLeft(j.Snapshot, j.Node)

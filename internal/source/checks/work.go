@@ -10,12 +10,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/progress"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Work returns the sources of the nodes' long steps. A procedure needs only these.
@@ -23,7 +22,7 @@ func (c *Site) Work() []source.Source { return []source.Source{c.hostWork(), c.w
 
 // meter turns the readings of a counter into a Work.
 type meter struct {
-	work   *clue.Work
+	work   *model.NodeWork
 	key    string  // of what is counted
 	points []point // of the last minute
 	moved  point
@@ -34,11 +33,11 @@ type point struct {
 	count int64
 }
 
-// leastWork is more than a server that hangs reads and logs within clue.StallLimit.
+// leastWork is more than a server that hangs reads and logs within model.StallLimit.
 const leastWork = 64 << 10
 
 // add takes a reading. The counter has moved once it has grown by least.
-func (m *meter) add(w clue.Work, now point, least int64) {
+func (m *meter) add(w model.NodeWork, now point, least int64) {
 	if len(m.points) == 0 {
 		m.moved = now
 	}
@@ -96,7 +95,7 @@ func (c *Site) readWork(ctx context.Context, j source.Job, m *hostMeter) error {
 		return err
 	}
 	// A member fills its gcache even while it hangs.
-	onlyCalls := a.Phase == clue.Receiving || (a.Phase == clue.Working && judge.IsMember(j.Node))
+	onlyCalls := a.Phase == model.Receiving || (a.Phase == model.Working && judge.IsMember(j.Node))
 	if key := fmt.Sprint(a.Phase, a.PIDs[0], onlyCalls); key != m.key {
 		m.meter, m.total, m.active = meter{key: key}, 0, j.At
 	}
@@ -106,7 +105,7 @@ func (c *Site) readWork(ctx context.Context, j source.Job, m *hostMeter) error {
 	for {
 		io, err := host.ReadIO(ctx, way, name, a.PIDs)
 		if err != nil {
-			m.points, m.work = nil, &clue.Work{Phase: a.Phase, LocksDonor: a.LocksDonor, Unread: true}
+			m.points, m.work = nil, &model.NodeWork{Phase: a.Phase, LocksDonor: a.LocksDonor, Unread: true}
 			return err
 		}
 		m.count(&a, io, onlyCalls)
@@ -121,33 +120,33 @@ func (c *Site) readWork(ctx context.Context, j source.Job, m *hostMeter) error {
 	}
 }
 
-func (m *hostMeter) count(a *clue.Activity, io clue.IO, onlyCalls bool) {
+func (m *hostMeter) count(a *model.Activity, io model.IO, onlyCalls bool) {
 	count := io.Read + io.Written
 	switch {
-	case a.Phase == clue.Receiving && !a.LocksDonor: // mbstream writes only whole chunks of 10 MB
+	case a.Phase == model.Receiving && !a.LocksDonor: // mbstream writes only whole chunks of 10 MB
 		count = io.Read
 	case onlyCalls:
 		count = io.Called
-	case a.Phase == clue.Copying: // on overlayfs, each call of cp counts twice
+	case a.Phase == model.CopyingData: // on overlayfs, each call of cp counts twice
 		count = cmp.Or(io.Stored, io.Called)
 	}
 	if len(m.points) == 0 {
 		m.base = count
 	}
-	w := clue.Work{Phase: a.Phase, Done: count, Total: m.total, LocksDonor: a.LocksDonor}
-	if a.Phase == clue.Working { // the server's counters are as old as its process
+	w := model.NodeWork{Phase: a.Phase, Done: count, Total: m.total, LocksDonor: a.LocksDonor}
+	if a.Phase == model.Working { // the server's counters are as old as its process
 		w.Done -= m.base
 	}
 	m.add(w, point{time.Now(), count}, leastWork)
 }
 
-func (c *Site) totalOf(ctx context.Context, j source.Job, a *clue.Activity) int64 {
-	if a.Phase == clue.Copying {
+func (c *Site) totalOf(ctx context.Context, j source.Job, a *model.Activity) int64 {
+	if a.Phase == model.CopyingData {
 		name, _ := c.Hosts.Of(j.Node)
 		return host.SizeOf(ctx, c.Hosts.Transport, name, a.DataDir).Value
 	}
 	donor := lists.Find(j.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().State() == model.StateDonor })
-	if a.Phase != clue.Receiving || donor == nil {
+	if a.Phase != model.Receiving || donor == nil {
 		return 0
 	}
 	name, facts := c.Hosts.Of(donor)
@@ -184,7 +183,7 @@ func readWarming(ctx context.Context, session *ask.Session, m *meter) error {
 		return nil
 	}
 	bytes := model.ParseNum(status[read]).V
-	m.add(clue.Work{Phase: clue.Warming, Done: bytes}, point{time.Now(), bytes}, 1)
+	m.add(model.NodeWork{Phase: model.Warming, Done: bytes}, point{time.Now(), bytes}, 1)
 	return nil
 }
 
@@ -194,8 +193,8 @@ var catchingUp = &source.Of[meter]{
 	Symptom: func(j source.Job) bool { return j.Node.Up() && j.Node.Status().State() == model.StateJoined },
 	Read: func(_ context.Context, j source.Job, m *meter) error {
 		queue := j.Node.Status().RecvQueue.V
-		total := max(queue, cmp.Or(m.work, &clue.Work{}).Total)
-		m.add(clue.Work{Phase: clue.CatchingUp, Done: total - queue, Total: total}, point{j.At, total - queue}, 1)
+		total := max(queue, cmp.Or(m.work, &model.NodeWork{}).Total)
+		m.add(model.NodeWork{Phase: model.CatchingUp, Done: total - queue, Total: total}, point{j.At, total - queue}, 1)
 		return nil
 	},
 }

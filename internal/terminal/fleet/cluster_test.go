@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

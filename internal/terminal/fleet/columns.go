@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/backup"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )

@@ -18,9 +18,8 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Main runs the tests of a package, and fails if they leave goroutines behind.
@@ -149,7 +148,7 @@ func Simulated(t *testing.T, o demo.Options, session actions.Session) (*Console,
 	t.Cleanup(func() { _ = sim.Close() })
 	c := OpenConsole(t, sim.Addresses()[:1], sim.Driver, session, sim.Balancers()...)
 	c.Until("three members", func(s *model.Snapshot) bool {
-		return len(s.Nodes) == 3 && len(lookup.Where(s.Nodes, (*model.Node).Up)) == 3
+		return len(s.Nodes) == 3 && len(model.NodesWhere(s.Nodes, (*model.Node).Up)) == 3
 	})
 	return c, sim
 }

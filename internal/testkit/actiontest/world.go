@@ -11,9 +11,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Noon is the time of the first snapshot.

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 var rules = []string{"no-writes", "flow-control", "flow-control-standstill", "lagging"}

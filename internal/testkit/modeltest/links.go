@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/sockets"
 )
 
 // Connect gives the nodes' hosts the sockets of a full mesh, except between the positions that cut names. Positions

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -45,7 +44,7 @@ func MarkListed(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		n.Listed = slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {
 			members, _ := o.Status().Members()
-			isCurrent := o.Up() && o.Status().InPrimary() && !lookup.Superseded(s.Nodes, o)
+			isCurrent := o.Up() && o.Status().InPrimary() && !model.Superseded(s.Nodes, o)
 			return isCurrent && slices.ContainsFunc(members, n.HasAddress)
 		})
 	}

@@ -7,12 +7,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/routing"
-	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/routing"
+	"github.com/galeratop/galeratop/model/diagnosis/rule"
 )
 
 func TestARollingRestartRaisesNoAlarmAboutTheBalancers(t *testing.T) {

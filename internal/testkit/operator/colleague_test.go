@@ -9,11 +9,10 @@ import (
 
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/demo/group"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // handover is a split brain in which one person leaves, and a second one goes on without the first one's state.
@@ -72,7 +71,7 @@ func (h handover) play(t *testing.T) {
 	if !second.hasChosen() { // A node that the first person took out looks like maintenance, and is only named.
 		want--
 	}
-	if got := len(lookup.Where(now.Nodes, takesWrites)); got < want {
+	if got := len(model.NodesWhere(now.Nodes, takesWrites)); got < want {
 		t.Errorf("%d nodes take writes, want %d\n%s\n\n%s", got, want, first.transcript(), second.transcript())
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/privacy"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // List is the transactions that are held back.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // run is what one connection did in one go: a request to the application, as far as that can be told.

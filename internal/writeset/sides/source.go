@@ -17,10 +17,9 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Source is the files of one node.
@@ -266,7 +265,7 @@ func (s *Source) Summarise(ctx context.Context, f Filter) (*writeset.Summary, er
 // OfCluster is Summarise on the named node, or else on the one that has least to do.
 func OfCluster(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, name string, f Filter,
 ) (*writeset.Summary, error) {
-	nodes := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return n.Name == name || (name == "" && n.Up()) })
+	nodes := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return n.Name == name || (name == "" && n.Up()) })
 	if len(nodes) == 0 {
 		return nil, errors.New("no such node answers: choose one with --node, or name a copy of galera.cache")
 	}
@@ -276,7 +275,7 @@ func OfCluster(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, nam
 		reading = hosts.Inspect(ctx, n, time.Now)
 	}
 	sum, err := OnHost(hosts, n, reading).Summarise(ctx, f)
-	for _, member := range lookup.Where(s.Nodes, (*model.Node).Up) {
+	for _, member := range model.NodesWhere(s.Nodes, (*model.Node).Up) {
 		sum.Learn(map[string]string{writeset.OriginOf(member.Status().GcommUUID): member.Name})
 	}
 	sum.Notes = append([]string{"Read on " + n.Name + "."}, sum.Notes...)

@@ -5,7 +5,7 @@ package bands
 import (
 	"math"
 
-	"github.com/galeratop/galeratop/internal/clue/activity"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -13,19 +13,19 @@ import (
 const LeastTop = 20
 
 // Look returns the glyph and the style of a band.
-func Look(k draw.Kit, kind activity.Kind) (string, draw.Style) {
-	glyphs := [activity.Kinds]string{"█", "▓", "▒"}
+func Look(k draw.Kit, kind threads.LoadKind) (string, draw.Style) {
+	glyphs := [threads.LoadKinds]string{"█", "▓", "▒"}
 	if k.G == draw.ASCII {
-		glyphs = [activity.Kinds]string{"#", "L", "G"}
+		glyphs = [threads.LoadKinds]string{"#", "L", "G"}
 	}
-	return glyphs[kind], [activity.Kinds]draw.Style{k.St.Load, k.St.GraphCrit, k.St.GraphWarn}[kind]
+	return glyphs[kind], [threads.LoadKinds]draw.Style{k.St.Load, k.St.GraphCrit, k.St.GraphWarn}[kind]
 }
 
 // At returns the band that has most of a cell, which stands for size sessions, and how full the cell is.
-func At(load activity.Load, cell int, size float64) (most activity.Kind, full float64) {
-	var parts activity.Load
+func At(load threads.Load, cell int, size float64) (most threads.LoadKind, full float64) {
+	var parts threads.Load
 	from, below := float64(cell)*size, 0.0
-	for kind := range activity.Kinds {
+	for kind := range threads.LoadKinds {
 		parts[kind] = max(min(below+load[kind], from+size)-max(below, from), 0)
 		below += load[kind]
 		if parts[kind] > parts[most] {
@@ -36,9 +36,9 @@ func At(load activity.Load, cell int, size float64) (most activity.Kind, full fl
 }
 
 // Meter appends a bar that is full at top sessions. While nobody waits, it is as thin as the other meters.
-func Meter(k draw.Kit, l *draw.Line, load activity.Load, top float64, cells int) {
+func Meter(k draw.Kit, l *draw.Line, load threads.Load, top float64, cells int) {
 	size := top / float64(cells)
-	working := int(math.Round(load[activity.Working] / size))
+	working := int(math.Round(load[threads.Working] / size))
 	l.Meter(k.St.Load, k.St.Border, 1, working)
 	cell := working
 	for ; cell < cells; cell++ {

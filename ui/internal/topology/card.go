@@ -6,10 +6,9 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -186,7 +185,7 @@ func (c *carder) unpolled(of *model.Component) (cards []Card) {
 	switch more := strconv.Itoa(hidden) + " more"; {
 	case hidden <= 0:
 	case of.MayInclude != nil:
-		perhaps := "perhaps " + humanize.Or(lookup.MemberNames(e.Snap, of.MayInclude...))
+		perhaps := "perhaps " + humanize.Or(model.MemberNames(e.Snap, of.MayInclude...))
 		add(model.LevelWarning, "?", more, "unknown").Notes = []string{perhaps}
 	default:
 		add(model.LevelWarning, "?", more, "not seen here")

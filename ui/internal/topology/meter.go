@@ -1,10 +1,10 @@
 package topology
 
 import (
-	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/clue/activity"
-	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/bands"
@@ -16,10 +16,10 @@ type Meter struct {
 	Share model.Real // 0..1; unknown if the value or its limit is
 	Value string
 	Level model.Level
-	Adds  bool          // the shares of folded cards add up; otherwise the highest counts
-	Style draw.Style    // of its subject
-	Brief bool          // its label and value have at most four characters
-	Load  activity.Load // if it has any, the bar is stacked
+	Adds  bool         // the shares of folded cards add up; otherwise the highest counts
+	Style draw.Style   // of its subject
+	Brief bool         // its label and value have at most four characters
+	Load  threads.Load // if it has any, the bar is stacked
 }
 
 // gauge is how a meter is read from a node.
@@ -139,7 +139,7 @@ func (c *carder) meters(n *model.Node) []Meter {
 		m.Style = g.style(c.e.St)
 		m.Share, m.Value = g.read(c, n)
 		if g.stacks {
-			m.Load, _ = activity.Of(n)
+			m.Load, _ = threads.LoadOf(n)
 		}
 		switch {
 		case g.crit > 0 && m.Share.V >= g.crit:

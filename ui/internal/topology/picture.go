@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -129,7 +128,7 @@ func (p *Picture) nameSites(nodes map[string]*model.Node) {
 
 func sitesOf(nodes []*model.Node) (sites []string) {
 	for _, n := range nodes {
-		if segment := lookup.Segment(n); segment.Known {
+		if segment := model.Segment(n); segment.Known {
 			sites = lists.AppendNew(sites, segment.Text())
 		}
 	}
@@ -249,7 +248,7 @@ func (c *carder) segments(of *model.Component) []Segment {
 	cards := map[int64][]Card{}
 	for _, id := range slices.Concat(of.Nodes, of.Silent) {
 		if n := c.nodes[id]; n != nil {
-			number := lookup.Segment(n).Or(UnknownSegment)
+			number := model.Segment(n).Or(UnknownSegment)
 			cards[number] = append(cards[number], c.card(n))
 		}
 	}

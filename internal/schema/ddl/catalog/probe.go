@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/server/dial"
-	"github.com/galeratop/galeratop/internal/server/scrub"
+	"github.com/galeratop/galeratop/model/scrub"
 )
 
 // A probe ends in a mistake of ours, so the server runs none of it. If it complains about that mistake, it has found no

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // account is who would run the file. One that is not named is taken to have all privileges on the databases that it changes.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // blockers returns what holds these tables now, on any node.

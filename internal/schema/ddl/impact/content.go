@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // content is the rows that a table would hold by now, as a query on what the server has. So a change can be checked

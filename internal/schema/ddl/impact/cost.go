@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // Range is an estimate of a duration.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 func (m *migration) create(ctx context.Context, r *Result, s *ddl.Statement) {

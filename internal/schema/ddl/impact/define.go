@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Table, keys []ddl.ForeignKey) {

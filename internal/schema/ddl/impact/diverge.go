@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 const fillByUpdate = "Add it without a DEFAULT, then set the DEFAULT, then fill it by UPDATE"

@@ -3,7 +3,7 @@ package impact
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl/script"
+	"github.com/galeratop/galeratop/model/ddl/script"
 )
 
 const (

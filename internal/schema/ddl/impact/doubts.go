@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // doubts remembers which tables the unknown statements may have changed.

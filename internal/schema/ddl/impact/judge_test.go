@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/internal/schema/ddl/script"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/ddl/script"
 )
 
 func must(t *testing.T, err error) {

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/privilege"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // program is a trigger, a routine or an event that would exist by now.

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/schema/ddl/script"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl/script"
 )
 
 var files = flag.Int("files", 200, "how many files the cluster judges; their seeds count up from GALERATOP_SEED")

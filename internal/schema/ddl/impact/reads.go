@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 var beforeTable = lazy.Regexp(`(?i)\b(from|join)\b`)

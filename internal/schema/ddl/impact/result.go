@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // Verdict sums up a statement or a file.

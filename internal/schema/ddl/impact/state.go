@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // transaction is what the session has not committed yet.

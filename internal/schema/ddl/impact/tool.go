@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // toolCommand returns the command of pt-online-schema-change and the node that it names, or why the tool would refuse

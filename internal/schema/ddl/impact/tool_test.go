@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 func TestTheToolRunsOnlyOnTheOneNodeThatTakesWrites(t *testing.T) {

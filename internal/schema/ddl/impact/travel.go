@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // Galera sends a definition as text, and the other nodes run it in sessions of their own.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 var plainNumber = lazy.Regexp(`^\([-\d. ]+\)$`)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // advise finds a way around the stall of an ALTER.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden file")

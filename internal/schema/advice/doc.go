@@ -1,3 +1,0 @@
-// Package advice says why a statement is slow, and which index would cure it. It does no I/O: collector/inspect reads
-// the plan, the tables and a sample of their rows. Start at advice.go.
-package advice

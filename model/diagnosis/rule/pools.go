@@ -1,0 +1,52 @@
+package rule
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/mark"
+)
+
+// MaxConnections returns a reachable node's max_connections, or 0 if it is unknown.
+func MaxConnections(n *model.Node) int64 { return judge.MaxConnections(n) }
+
+// Full reports whether all of a node's connections are in use, by its status or by our own connection error.
+func Full(n *model.Node) bool { return judge.IsFull(n) }
+
+// Pool is the connections of one account.
+type Pool struct {
+	User              string
+	Connections, Idle int64
+}
+
+// Pools returns a reachable node's client connections by account, the largest first.
+func Pools(n *model.Node) []Pool {
+	var out []Pool //nolint:prealloc // nil if there are none
+	counts, _ := model.ByAccount(n)
+	for user, c := range counts {
+		out = append(out, Pool{User: user, Connections: c.Connections, Idle: c.Connections - c.Running})
+	}
+	slices.SortFunc(out, func(a, b Pool) int {
+		return cmp.Or(cmp.Compare(b.Connections, a.Connections), cmp.Compare(a.User, b.User))
+	})
+	return out
+}
+
+// Evidence describes the pool.
+func (p Pool) Evidence(n *model.Node) model.Evidence {
+	e := p.Draft(n)
+	e.Value = mark.Plain(e.Value)
+	return e
+}
+
+// Draft is Evidence for a finding; see package mark.
+func (p Pool) Draft(n *model.Node) model.Evidence {
+	text := fmt.Sprintf("%s has %d, %d of them idle", mark.User(p.User), p.Connections, p.Idle)
+	if _, whole := model.ByAccount(n); !whole {
+		text += fmt.Sprintf(", among the %d threads that were read", len(n.Sample.Processes.Rows))
+	}
+	return Reported(n, "connections", text)
+}

@@ -1,0 +1,43 @@
+package indexadvice
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model/ddl"
+)
+
+// Table is a table of the statement, on one node.
+type Table struct {
+	Name       ddl.Name    `json:"name"`
+	Rows       int64       `json:"rows"`
+	Bytes      int64       `json:"bytes"` // of data and indexes
+	Indexes    []ddl.Index `json:"indexes"`
+	Definition *ddl.Table  `json:"-"`
+	Sample     Sample      `json:"-"`
+}
+
+func tableNamed(tables []*Table, name ddl.Name) *Table {
+	if i := slices.IndexFunc(tables, func(t *Table) bool { return t.Name == name }); i >= 0 {
+		return tables[i]
+	}
+	return nil
+}
+
+// Key returns the parts of the primary key.
+func (t *Table) Key() []ddl.Part {
+	if x := t.Definition.Index("PRIMARY"); x != nil {
+		return x.Parts
+	}
+	return nil
+}
+
+// covering returns an index, even a hidden one, that does all that x would do; or nil.
+func (t *Table) covering(x ddl.Index) *ddl.Index {
+	x.Hidden = true
+	for i := range t.Indexes {
+		if ddl.ShapeOf(t.Indexes[i]).Replaces(ddl.ShapeOf(x)) {
+			return &t.Indexes[i]
+		}
+	}
+	return nil
+}
