@@ -8,8 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -29,7 +30,7 @@ type Attempt struct {
 
 // LastAttempt returns the last start of a stopped server if it failed, and otherwise nil. own is this console's last
 // failed one, or nil: a start may fail without a trace in any log.
-func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *Attempt {
+func LastAttempt(s *model.Snapshot, n *model.Node, r *inventory.Reading, own *Attempt) *Attempt {
 	if r == nil || r.State == nil || !r.State.Server.Known() || r.State.Server.Value.Running {
 		return nil
 	}
@@ -51,7 +52,7 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 
 // findCause sets Why from the best witness, and reports whether there is one. remembered says that no log has changed
 // since this console's own start. The snapshot has the donor's side too, but may be half a minute behind the reading.
-func (a *Attempt) findCause(o *model.Outage, r *Reading, remembered bool) bool {
+func (a *Attempt) findCause(o *model.Outage, r *inventory.Reading, remembered bool) bool {
 	f := r.State.Failed.Value
 	if remembered && a.Why.Explained() && !a.isRefutedBy(o, f) {
 		return true
@@ -89,7 +90,7 @@ func isOutdated(o *model.Outage, name string, f host.Failure) bool {
 }
 
 // hasFullDisk reports whether the disk of the node with the evidence may be full now.
-func (a *Attempt) hasFullDisk(s *model.Snapshot, n *model.Node, r *Reading) bool {
+func (a *Attempt) hasFullDisk(s *model.Snapshot, n *model.Node, r *inventory.Reading) bool {
 	if a.Elsewhere() {
 		return judge.DiskFull(s, a.sufferer(s, n))
 	}
@@ -179,7 +180,7 @@ const explainTimeout = 15 * time.Second
 
 // RecordAttempt remembers that a start has just failed, and reads the logs of the node and its possible donors for the
 // cause. after is the reading of its host, and said the error of the command, if any.
-func (r *Runner) RecordAttempt(ctx context.Context, n *model.Node, action string, after *Reading, said string) *Attempt {
+func (r *Runner) RecordAttempt(ctx context.Context, n *model.Node, action string, after *inventory.Reading, said string) *Attempt {
 	var why model.Outage
 	if o := r.explain(ctx, n); tellsOfFailure(o, n.OwnName()) {
 		why = *o
@@ -189,11 +190,11 @@ func (r *Runner) RecordAttempt(ctx context.Context, n *model.Node, action string
 }
 
 // RecordRefusal remembers a start whose command did not even run, so that no log can tell of it.
-func (r *Runner) RecordRefusal(n *model.Node, action string, after *Reading, said string) {
+func (r *Runner) RecordRefusal(n *model.Node, action string, after *inventory.Reading, said string) {
 	r.record(n, action, after, model.Outage{}, said)
 }
 
-func (r *Runner) record(n *model.Node, action string, after *Reading, why model.Outage, said string) *Attempt {
+func (r *Runner) record(n *model.Node, action string, after *inventory.Reading, why model.Outage, said string) *Attempt {
 	a := &Attempt{Action: action, Ended: r.Options.Clock(), Why: why, name: n.OwnName(), logs: after.LogMark()}
 	if !a.Why.Explained() && said != "" {
 		a.Why.Witness, a.Why.File, a.Why.Line, a.Why.At = a.name, "the command", model.Printable(said, 500), time.Time{}

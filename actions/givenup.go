@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -147,7 +147,7 @@ func (r *Runner) shareDecision(ctx context.Context) error {
 	}
 	s := r.Latest()
 	kept := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
-	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note {
+	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) hostnotes.Note {
 		note := r.apart.NoteFor(s, n.ID)
 		note.GivenUp.By = statefile.Who()
 		return note

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -46,12 +46,12 @@ func TestARunIsNoSuccessUnlessWhatItGaveUpIsRecorded(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		r := NewRunner(Options{Apart: apart.New(path)})
+		r := NewRunner(Options{Apart: splitbrain.New(path)})
 		r.Observe(c.snapshot)
 		result := Result{Stage: Done}
 		r.noteDivergence(&Plan{Host: "b:1", GivenUp: []string{"db2"}}, &result)
 		later := twoNodes()
-		apart.New(path).Fill(later)
+		splitbrain.New(path).Fill(later)
 		if recorded := c.code == ""; result.Code != c.code || (result.Stage == Done) != recorded || later.GivenUp("b:1") != recorded {
 			t.Errorf("%s: %+v, %+v", name, result, later.Partings)
 		}
@@ -64,7 +64,7 @@ func TestAHangingDiskHoldsUpNoSnapshot(t *testing.T) {
 	acks.File.Path = filepath.Join(dir, "acknowledged.json")
 	statefiletest.Hang(t, acks.File.Path)
 	statefiletest.Hang(t, partings)
-	r := NewRunner(Options{Apart: apart.New(partings)})
+	r := NewRunner(Options{Apart: splitbrain.New(partings)})
 	r.Observe(twoNodes())
 	if s := r.Latest(); s == nil || len(acks.Of(s)) > 0 {
 		t.Errorf("%+v", s)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -14,7 +15,7 @@ const CodeManaged = "managed"
 // WithManagers returns copies of the nodes, each with the manager to go by. Of the snapshot's and the reading's, one that is
 // in charge wins, since either may be the newer. Names that a host did not tell are taken from another with that manager.
 // reading may return nil.
-func WithManagers(nodes []*model.Node, reading func(node string) *Reading) []*model.Node {
+func WithManagers(nodes []*model.Node, reading func(node string) *inventory.Reading) []*model.Node {
 	out := make([]*model.Node, len(nodes))
 	for i, n := range nodes {
 		with := *n

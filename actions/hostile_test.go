@@ -9,15 +9,16 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/accountlimit"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/collector/catalog"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
@@ -58,7 +59,7 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 			out = append(out, nodes.Plan(s.Snapshot, session, n.ID, id, value, s.readings...))
 		}
 	case slices.ContainsFunc(service.Actions(), func(a actions.NodeAction) bool { return a.ID == id }):
-		hosts := &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}
+		hosts := &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}
 		for _, r := range s.readings {
 			r.Service.Custom = map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}
 		}
@@ -84,8 +85,8 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		turn := indexTurn(t, s, n)
 		out = append(out, (&alter.AtOnce{Change: turn.Change, Copies: turn.Copies}).Plan(s.Snapshot, session))
 	case id == alter.Instant:
-		result := &impact.Result{SQL: "ALTER TABLE shop.t ADD c INT", Kind: ddl.AlterTable, Algorithm: ddl.Instant, Verdict: impact.Harmless}
-		judged := &alter.Judged{Report: &impact.Report{Statements: []*impact.Result{result}}}
+		result := &ddlimpact.Result{SQL: "ALTER TABLE shop.t ADD c INT", Kind: ddl.AlterTable, Algorithm: ddl.Instant, Verdict: ddlimpact.Harmless}
+		judged := &alter.Judged{Report: &ddlimpact.Report{Statements: []*ddlimpact.Result{result}}}
 		out = append(out, judged.Plan(s.Snapshot, session))
 	default:
 		t.Fatalf("%s is of a new kind: say here how it is planned", id)

@@ -3,8 +3,8 @@ package actions_test
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -13,7 +13,7 @@ import (
 // site is three members that each have a link from outside, a replica of db1, and what their hosts show.
 type site struct {
 	actiontest.World
-	readings []*actions.Reading
+	readings []*inventory.Reading
 }
 
 func newSite() *site {
@@ -47,7 +47,7 @@ func link(from string) model.Source {
 	}
 }
 
-func runningHost(n *model.Node) *actions.Reading {
+func runningHost(n *model.Node) *inventory.Reading {
 	disk := host.Disk{Size: 100 << 30, Free: 60 << 30}
 	state := &host.State{Host: n.Name}
 	state.DataDir.Value.Path, state.Disk.Value = "/var/lib/mysql", disk
@@ -56,7 +56,7 @@ func runningHost(n *model.Node) *actions.Reading {
 	state.Options.Value.Values = map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "wsrep_cluster_name": "shop"}
 	state.Data.Value = host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 1 << 30, ParentDisk: disk}
 	service := &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Unit: "mariadb"}
-	return &actions.Reading{Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB, Service: service, State: state}
+	return &inventory.Reading{Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB, Service: service, State: state}
 }
 
 // stop ends the servers of members in order.

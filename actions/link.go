@@ -8,8 +8,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/sampled"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -24,7 +23,7 @@ type links struct {
 
 // Link is a connection to one node. Its session settings are restored after a reconnect.
 type Link struct {
-	Session *ask.Session
+	Session *db.Session
 	setup   []string
 	node    *model.Node
 }
@@ -45,7 +44,7 @@ func (l *links) connect(ctx context.Context, n *model.Node) (*Link, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, out.patience())
 	defer cancel()
-	session, err := sampled.Connect(ctx, l.driver, n)
+	session, err := db.ConnectSampled(ctx, l.driver, n)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}
@@ -121,7 +120,7 @@ func (l *Link) Transactions(ctx context.Context, ids ...uint64) ([]model.Transac
 
 // DropIfBroken closes the connection if err has left it unusable. It returns err.
 func (l *Link) DropIfBroken(err error) error {
-	if ask.Broken(err) {
+	if db.Broken(err) {
 		l.Session.Close()
 		l.Session = nil
 	}

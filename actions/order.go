@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -14,8 +15,8 @@ import (
 type HostOrder struct {
 	ID       string // the operation, such as service.Start
 	Node     string // ID
-	Hosts    *Hosts
-	Readings []*Reading // recent readings, including the node's own
+	Hosts    *inventory.Hosts
+	Readings []*inventory.Reading // recent readings, including the node's own
 	// Losers lists the IDs of nodes whose side this order gives up: they may be stopped, and can rejoin only by SST.
 	// Earlier decisions are in the snapshot.
 	Losers []string
@@ -26,7 +27,7 @@ type HostOrder struct {
 	Others *Others
 	// Attempts and Logs are the runner's. They show whether a start would repeat one that failed.
 	Attempts map[string]*Attempt
-	Logs     map[string]*apart.Log
+	Logs     map[string]*splitbrain.Log
 	// Copied says that the node's data has been copied since it was last written to.
 	Copied bool
 	// Discard says that a person wants no copy before a start. The plan still asks for the words that say so.
@@ -43,7 +44,7 @@ func (p *Plan) OnHost() bool {
 }
 
 // Hosts returns the runner's access to hosts.
-func (r *Runner) Hosts() *Hosts { return &r.Options.Hosts }
+func (r *Runner) Hosts() *inventory.Hosts { return &r.Options.Hosts }
 
 // Order prepares a HostOrder, except for its ID, by reading the journal and the hosts of the node and its possible
 // donors, or every host if all is set. It blocks until the hosts respond.
@@ -89,7 +90,7 @@ func (r *Runner) TrackReadings(node string, v readingSource) {
 }
 
 // withRecovered adds the positions that earlier operations recovered.
-func (r *Runner) withRecovered(readings []*Reading) []*Reading {
+func (r *Runner) withRecovered(readings []*inventory.Reading) []*inventory.Reading {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for i, reading := range readings {
@@ -104,7 +105,7 @@ func (r *Runner) withRecovered(readings []*Reading) []*Reading {
 const InspectTimeout = time.Minute
 
 // Readings returns the latest readings taken by a host operation.
-func (r *Run) Readings() []*Reading {
+func (r *Run) Readings() []*inventory.Reading {
 	if v, ok := r.Plan.Subject.(readingSource); ok {
 		return v.All()
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,7 +19,7 @@ func TestAReadOnlyConsoleWritesNothingDown(t *testing.T) {
 	if err := audit.LogProcedure("shop", Procedure{ID: "1"}, time.Now()); err == nil {
 		t.Error("it told how a rolling restart goes on")
 	}
-	book := apart.New("")
+	book := splitbrain.New("")
 	r := NewRunner(Options{Audit: audit, Apart: book, Session: Session{Cluster: "shop", ReadOnly: true}})
 	s := &model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "a:1", Name: "db1", Address: "a:1"}, {ID: "b:1", Name: "db2", Address: "b:1"}}}
 	r.Observe(s)

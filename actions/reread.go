@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -27,7 +27,7 @@ func (r *Run) Probe(ctx context.Context, n *model.Node) *model.Node {
 	if n.Sample != nil {
 		spare = n.Sample.Server.SparePort
 	}
-	session, err := ask.Dial(ctx, r.links.driver, n.Address, spare)
+	session, err := db.Dial(ctx, r.links.driver, n.Address, spare)
 	if err != nil {
 		return n
 	}

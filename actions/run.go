@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/internal/left"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )

@@ -11,8 +11,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -22,20 +23,20 @@ type Options struct {
 	// Driver gives the driver's settings for a node's address.
 	Driver  func(address string) (*mysql.Config, error)
 	Session Session
-	Hosts   Hosts // how commands get to the nodes' hosts
+	Hosts   inventory.Hosts // how commands get to the nodes' hosts
 	// Balancers are those that the snapshots show, matched by name.
 	Balancers []balancer.Client
 	// Audit is the log; without one every action is refused.
 	Audit *Audit
 	// Apart is the shared record of diverged data. If nil, the runner uses the snapshots and its own decisions.
-	Apart *apart.Store
+	Apart *splitbrain.Store
 	Clock func() time.Time // nil: time.Now
 	// VerifyTimeout is how long to wait for an effect before a step ends as NotYet. The default is 10 s.
 	VerifyTimeout time.Duration
 }
 
 // Logs returns the nodes' parsed error logs, by node ID.
-func (r *Runner) Logs() map[string]*apart.Log { return r.apart.Logs() }
+func (r *Runner) Logs() map[string]*splitbrain.Log { return r.apart.Logs() }
 
 // Runner runs plans. Pass every snapshot to Observe. It is safe for concurrent use.
 type Runner struct {
@@ -43,7 +44,7 @@ type Runner struct {
 
 	mutex   sync.Mutex
 	latest  *model.Snapshot
-	apart   *apart.Store
+	apart   *splitbrain.Store
 	updated chan struct{} // closed and replaced with every snapshot
 	// lastOperation holds each node's latest host operation, for its readings.
 	lastOperation map[string]readingSource
@@ -55,9 +56,9 @@ type Runner struct {
 // readingSource provides the readings taken by a host operation.
 type readingSource interface {
 	// Reading returns a node's latest reading, or nil.
-	Reading(node string) *Reading
+	Reading(node string) *inventory.Reading
 	// All returns the latest reading of every node.
-	All() []*Reading
+	All() []*inventory.Reading
 }
 
 // NewRunner makes a runner.
@@ -69,7 +70,7 @@ func NewRunner(o Options) *Runner {
 		o.VerifyTimeout = 10 * time.Second
 	}
 	return &Runner{
-		Options: o, updated: make(chan struct{}), apart: cmp.Or(o.Apart, apart.New("")), lastOperation: map[string]readingSource{},
+		Options: o, updated: make(chan struct{}), apart: cmp.Or(o.Apart, splitbrain.New("")), lastOperation: map[string]readingSource{},
 		attempts: map[string]*Attempt{},
 	}
 }

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/server/dial"
-	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -26,7 +25,7 @@ const (
 
 // DirtyReads lets a session act on a node outside a Primary Component; it needs
 // no privilege.
-const DirtyReads = dial.DirtyReads
+const DirtyReads = db.DirtyReads
 
 // RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
 func RejectsQueries(n *model.Node) bool {
@@ -56,7 +55,7 @@ const notRun = "The statement was not run. "
 // send runs a statement. lead introduces the explanation if the server rejects it.
 func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) Outcome {
 	err := l.execWithin(ctx, limit, sql)
-	code, text, answered := ask.ServerError(err)
+	code, text, answered := db.ServerError(err)
 	out := Outcome{Stage: Verifying, Text: "The server accepted the command.", Ran: []string{sql}}
 	switch {
 	case err == nil:

@@ -5,7 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -15,7 +16,7 @@ func TestNoCommandIsRunForAMemberThatWasNotAccepted(t *testing.T) {
 		"by a way to each host": {Prefix: []string{"sh", "-c", "touch " + t.TempDir() + "/owned; exit 1", "{host}"}},
 		"here":                  {Prefix: []string{}},
 	} {
-		h := &Hosts{Transport: way}
+		h := &inventory.Hosts{Transport: way}
 		n := &model.Node{ID: "127.0.0.1:3306", Name: "db2", Address: "127.0.0.1:3306", Failure: &model.Failure{Kind: model.FailNotAccepted}}
 		r := h.Inspect(t.Context(), n, time.Now)
 		if r.Err == nil || r.State != nil && r.State.Server.Known() {

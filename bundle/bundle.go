@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
-	"github.com/galeratop/galeratop/record"
 )
 
 // Source is the input of a bundle.
@@ -22,10 +23,10 @@ type Source struct {
 	Past iter.Seq[*model.Snapshot]
 	// Since is the earliest time of log lines and actions to include; zero means the first snapshot.
 	Since   time.Time
-	Cluster string         // name in the audit log; "" for the name in the snapshots
-	Hosts   *actions.Hosts // for reading error logs; may be nil
-	Audit   *actions.Audit // may be nil
-	Plain   bool           // keep statement literals, user names and client hosts
+	Cluster string           // name in the audit log; "" for the name in the snapshots
+	Hosts   *inventory.Hosts // for reading error logs; may be nil
+	Audit   *actions.Audit   // may be nil
+	Plain   bool             // keep statement literals, user names and client hosts
 }
 
 // Summary describes a bundle that was written.

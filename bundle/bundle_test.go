@@ -17,8 +17,9 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/logs/evidence"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -82,7 +83,7 @@ func source(t *testing.T) Source {
 	}
 	return Source{
 		Past: incident, Audit: &actions.Audit{Path: audit},
-		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
+		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
 	}
 }
 
@@ -197,14 +198,14 @@ func TestAServerNameCannotEscapeTheArchive(t *testing.T) {
 
 func TestTheEvidenceOfAHangIsBundledLikeTheRest(t *testing.T) {
 	s := source(t)
-	record := evidence.Record{
+	record := errorlog.Evidence{
 		Cluster: "shop", Node: "db2", At: modeltest.Noon.Add(-time.Hour), Threads: []string{"77 Dl io_schedule"},
 		Missing:   []string{"InnoDB status: Access denied for user '" + user + "'"},
 		Processes: []model.Process{{User: user, Host: client + ":5000", Query: "UPDATE cards SET n = " + secret}},
 		InnoDB:    []string{"SEMAPHORES", "TRANSACTIONS", "INSERT '", "FILE I/O", secret + "'", "FILE I/O", "Pending flushes"},
-		Log:       evidence.LogLines(errorLog, time.UTC),
+		Log:       errorlog.EvidenceLogLines(errorLog, time.UTC),
 	}
-	if _, err := evidence.Save(evidence.Dir(s.Audit.Path), &record); err != nil {
+	if _, err := errorlog.SaveEvidence(errorlog.EvidenceDir(s.Audit.Path), &record); err != nil {
 		t.Fatal(err)
 	}
 	name := "evidence/db2-" + record.At.Local().Format("20060102-150405") + ".txt"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/evidence"
+	"github.com/galeratop/galeratop/collector/errorlog"
 )
 
 // evidenceAge is how long before its period a bundle looks for hangs. It is often written afterwards, without a recording.
@@ -18,7 +18,7 @@ func (b *bundle) readEvidence() {
 	if b.Audit == nil {
 		return
 	}
-	all, err := evidence.Read(evidence.Dir(b.Audit.Path), cmp.Or(b.Cluster, b.last.Cluster))
+	all, err := errorlog.ReadEvidence(errorlog.EvidenceDir(b.Audit.Path), cmp.Or(b.Cluster, b.last.Cluster))
 	if err != nil {
 		b.Missing = append(b.Missing, "the evidence of a hang: "+err.Error())
 	}
@@ -37,7 +37,7 @@ func (b *bundle) readEvidence() {
 	}
 }
 
-func (b *bundle) redactEvidence(r *evidence.Record) {
+func (b *bundle) redactEvidence(r *errorlog.Evidence) {
 	for i := range r.Processes {
 		p := &r.Processes[i]
 		p.User, p.Host = b.redactor.User(p.User), b.redactor.Host(p.Host)
@@ -71,7 +71,7 @@ func withoutTransactions(lines []string) []string {
 	return lines[:from]
 }
 
-func evidenceText(r *evidence.Record) string {
+func evidenceText(r *errorlog.Evidence) string {
 	processes := make([]string, 0, len(r.Processes))
 	for i := range r.Processes {
 		p := &r.Processes[i]

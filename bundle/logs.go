@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
@@ -52,7 +52,7 @@ func (b *bundle) addLog(node string, log *host.History) {
 	first, within, hidden := time.Time{}, false, 0
 	for line := range strings.Lines(log.Text) {
 		line = strings.TrimRight(line, "\r\n")
-		at, text, stamped := apart.CutTimestamp(line, log.Zone)
+		at, text, stamped := splitbrain.CutTimestamp(line, log.Zone)
 		if stamped {
 			within = b.covers(at)
 			if first.IsZero() {

@@ -12,10 +12,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 )
 
 const bundleHelp = `bundle writes one archive for the post-mortem: a timeline in Markdown, a recording, the findings and settings, the

@@ -16,9 +16,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
@@ -67,7 +67,7 @@ type app struct {
 	settings func() (*config.Target, error)
 
 	inFleet  bool                 // it serves one cluster of several
-	apart    *apart.Store         // of a dry run; nil for that of the state directory
+	apart    *splitbrain.Store    // of a dry run; nil for that of the state directory
 	onMember func(address string) // set in a fleet; see collector.Options
 	cleanups []func()             // run when the command has finished
 	// lastSteps run after the last line was printed.
@@ -121,7 +121,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 }
 
 // warnOfPartings tells if the record of diverged data could not be written or read during this run.
-func (a *app) warnOfPartings(store *apart.Store) {
+func (a *app) warnOfPartings(store *splitbrain.Store) {
 	if err := store.Unsaved(); err != nil {
 		a.warn("what was seen of diverged data is not stored, so later runs will not know it: " + model.Printable(err.Error(), 300))
 	} else if err := store.Trouble(); err != nil {

@@ -15,22 +15,23 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/actions/preflight/gather"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/bundle"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/history"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
+	"github.com/galeratop/galeratop/collector/preflight/gather"
+	"github.com/galeratop/galeratop/collector/prometheus"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/verify"
 )
 
 // consoleSetup configures the console for a live cluster, a demo or a recording.
@@ -42,10 +43,10 @@ type consoleSetup struct {
 	noColor, ascii, bell, readOnly, privacy, production bool
 	driver                                              func(address string) (*mysql.Config, error) // for actions; nil for recordings
 	inspector                                           console.Inspector                           // nil for recordings
-	hosts                                               actions.Hosts
+	hosts                                               inventory.Hosts
 	runner                                              func(*actions.Audit) *actions.Runner
 	past, pastMetrics                                   func(context.Context) iter.Seq[*model.Snapshot]
-	history                                             *history.Server        // may be nil
+	history                                             *prometheus.Server     // may be nil
 	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
 	fleet                                               []string
@@ -82,7 +83,7 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 		opt.Privacy, opt.OnPrivacy = opt.Privacy || v.Privacy.Load(), v.Privacy.Store
 	}
 	if s.driver != nil {
-		opt.Counters = &counters.Reader{Driver: s.driver}
+		opt.Counters = &db.CounterReader{Driver: s.driver}
 	}
 	if s.history != nil {
 		opt.History = func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {

@@ -9,9 +9,10 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -25,7 +26,7 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 	}
 	s := consoleSetup{
 		state:   new(app).state(),
-		cluster: "shop", production: true, hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
+		cluster: "shop", production: true, hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}
 	on := new(app).session(&config.Target{Cluster: "shop", Production: true, Seeds: []string{"db1"}}, s.hosts, readsAll)

@@ -15,10 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
-	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl/script"
 )
@@ -43,7 +42,7 @@ type ddlOptions struct {
 	target                 []string // the arguments that name the cluster
 }
 
-var ddlCodes = map[impact.Verdict]int{impact.Harmless: exitOK, impact.Stalls: 1, impact.Dangerous: 2, impact.Unknown: exitUnknown}
+var ddlCodes = map[ddlimpact.Verdict]int{ddlimpact.Harmless: exitOK, ddlimpact.Stalls: 1, ddlimpact.Dangerous: 2, ddlimpact.Unknown: exitUnknown}
 
 // ddlCommand is the part of ddl that only judges.
 func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
@@ -64,7 +63,7 @@ func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
-		case report.Verdict != impact.Harmless:
+		case report.Verdict != ddlimpact.Harmless:
 			return &exitError{ddlCodes[report.Verdict], errSilent}
 		}
 		return nil
@@ -111,7 +110,7 @@ func targetArguments(fs *pflag.FlagSet) []string {
 	return args
 }
 
-func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, error) {
+func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*ddlimpact.Report, error) {
 	if o.maxStall <= 0 {
 		return nil, errors.New("--max-stall must be more than 0")
 	}
@@ -132,10 +131,10 @@ func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, erro
 	col.SetInterval(config.MinRefresh) // discovery counts snapshots
 	s = col.Discover(ctx, s)
 	col.SetInterval(t.Refresh)
-	return impact.Judge(ctx, statements, impact.Options{
+	return ddlimpact.Judge(ctx, statements, ddlimpact.Options{
 		Snapshot: s, Schema: o.database, Account: o.account, MaxStall: o.maxStall, Target: o.target, Private: t.Privacy,
-		Open: func(ctx context.Context, n *model.Node) (*ask.Session, error) {
-			return ask.Dial(ctx, t.Driver, n.Address, n.Sample.Server.SparePort)
+		Open: func(ctx context.Context, n *model.Node) (*db.Session, error) {
+			return db.Dial(ctx, t.Driver, n.Address, n.Sample.Server.SparePort)
 		},
 	})
 }
@@ -162,13 +161,13 @@ func (a *app) readStatements(o *ddlOptions) ([]script.Statement, error) {
 	return statements, nil
 }
 
-func (a *app) printDDL(report *impact.Report, format string) error {
-	write := summary.Text
+func (a *app) printDDL(report *ddlimpact.Report, format string) error {
+	write := ddlimpact.Text
 	switch format {
 	case "json":
 		return json.NewEncoder(a.out).Encode(report)
 	case "md":
-		write = summary.Markdown
+		write = ddlimpact.Markdown
 	}
 	_, err := io.WriteString(a.out, write(report))
 	return err

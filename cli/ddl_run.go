@@ -13,12 +13,11 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
-	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
 )
 
 const ddlRunHelp = `
@@ -33,7 +32,7 @@ type runOptions struct {
 	run, resume, undo bool
 	drain             time.Duration
 	statement         string // for run
-	judging           impact.Options
+	judging           ddlimpact.Options
 }
 
 func (a *app) ddl() *cobra.Command {
@@ -42,7 +41,7 @@ func (a *app) ddl() *cobra.Command {
 	c := a.ddlCommand(&d)
 	c.Long += ddlRunHelp
 	judge, change := c.RunE, a.clusterCommand(&d.flags, func(ctx context.Context) error {
-		o.judging = impact.Options{Schema: d.database, MaxStall: d.maxStall, Target: targetArguments(c.Flags())}
+		o.judging = ddlimpact.Options{Schema: d.database, MaxStall: d.maxStall, Target: targetArguments(c.Flags())}
 		return a.runDDL(ctx, &d, o)
 	})
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -127,7 +126,7 @@ func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o runOptions) er
 		return err
 	}
 	if !j.Runnable() {
-		w.Print(summary.Text(j.Report) + "\nRefused: --run makes only the change of one non-unique index, or a harmless instant ALTER TABLE.")
+		w.Print(ddlimpact.Text(j.Report) + "\nRefused: --run makes only the change of one non-unique index, or a harmless instant ALTER TABLE.")
 		return walkthrough.ErrRefused
 	}
 	p := j.Plan(w.Runner.Latest(), w.Runner.Options.Session)

@@ -11,14 +11,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
 )
 
 type demoFlags struct {
@@ -107,9 +107,9 @@ func (a *app) listScenarios() error {
 }
 
 // demoHosts returns the simulated hosts. They start no real process.
-func demoHosts(sim *demo.Cluster) actions.Hosts {
+func demoHosts(sim *demo.Cluster) inventory.Hosts {
 	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
-	return actions.Hosts{Transport: way, Name: sim.HostOf, Traces: new(model.Traces)}
+	return inventory.Hosts{Transport: way, Name: sim.HostOf, Traces: new(model.Traces)}
 }
 
 // displayFlagsOnly overrides the connection flags, so that no real cluster's settings are used.
@@ -143,7 +143,7 @@ func (a *app) collectDemo(
 ) (c *collector.Collector, setup *consoleSetup, stop func(), err error) {
 	o := collector.Options{
 		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Resolve: demo.NoSuchHost,
-		Apart: apart.New(""), Balancers: sim.Balancers(), Cluster: look.Cluster,
+		Apart: splitbrain.New(""), Balancers: sim.Balancers(), Cluster: look.Cluster,
 	}
 	if sim.InPods() {
 		o.Pods = sim.Pods

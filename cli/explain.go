@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"

@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"
-	"github.com/galeratop/galeratop/report"
 )
 
 func exitWith(s fleet.Status) error {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
@@ -53,7 +53,7 @@ func isMute(ctx context.Context, t *config.Target, address string) bool {
 	cfg.User, cfg.Passwd, cfg.TLS, cfg.TLSConfig = probeUser, "", nil, ""
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	session, err := ask.Open(ctx, cfg)
+	session, err := db.Open(ctx, cfg)
 	session.Close()
-	return err != nil && ask.Failure(address, err, time.Now()).Mute
+	return err != nil && db.Failure(address, err, time.Now()).Mute
 }

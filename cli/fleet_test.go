@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -87,7 +87,7 @@ func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 		if errors.Is(err, otherClusterError("b")) != foreign || cfg.Passwd != "" {
 			t.Errorf("%s: %v, with the password %q", address, err, cfg.Passwd)
 		}
-		if kind := ask.KindOf(err); (kind == model.FailOtherCluster) != foreign {
+		if kind := db.KindOf(err); (kind == model.FailOtherCluster) != foreign {
 			t.Errorf("%s counts as %q", address, kind)
 		}
 	}

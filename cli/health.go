@@ -4,20 +4,19 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/verify"
-	"github.com/galeratop/galeratop/verify/summary"
 )
 
 // healthChecks returns galeratop report and galeratop verify as checks for the Health pane. kept returns the store from
 // which an interrupted comparison resumes.
 func healthChecks(
-	to driver, hosts *actions.Hosts, private bool, col *collector.Collector, store *apart.Store,
+	to driver, hosts *inventory.Hosts, private bool, col *collector.Collector, store *splitbrain.Store,
 	kept func(*model.Snapshot) *verify.Store,
 ) []*console.HealthCheck {
 	return []*console.HealthCheck{
@@ -47,20 +46,20 @@ func healthChecks(
 				r, err := verify.Run(ctx, verify.Options{
 					From: kept.Last(), Save: kept.Save,
 					Driver: to, Latest: func() *model.Snapshot { return col.Await(ctx) }, Private: private,
-					Progress: func(now verify.Progress) { progress(summary.Progress(now)) },
+					Progress: func(now verify.Progress) { progress(verify.ProgressLine(now)) },
 				})
 				if err != nil && r.Rows == 0 && !r.Differs() {
 					return nil, err
 				}
 				_ = r.Record(store, s) // the console says so if the store cannot be written
-				found := summary.Findings(r)
+				found := verify.Findings(r)
 				if clearsSplitBrain(s, r) {
 					found = append(found, model.Finding{
 						Rule: "rows-equal", Level: model.LevelNotice, Title: "The split brain on record left no different rows",
 						Why: "All tables were compared on all of its sides.", Do: []string{"galeratop equal takes it off the record."},
 					})
 				}
-				return &console.Health{Findings: found, Summary: summary.Line(r), Values: !private}, nil
+				return &console.Health{Findings: found, Summary: verify.Line(r), Values: !private}, nil
 			},
 		},
 	}

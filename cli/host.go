@@ -8,10 +8,10 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -56,8 +56,8 @@ func customCommands(t *config.Target) []console.UserCommand {
 	return out
 }
 
-func hostsOf(t *config.Target) actions.Hosts {
-	return actions.Hosts{
+func hostsOf(t *config.Target) inventory.Hosts {
+	return inventory.Hosts{
 		Transport: wayOf(t), Name: t.HostOf, Custom: serviceCommands(t), User: t.ServerUser,
 		DefaultsFile: func(string) string { return t.ServerDefaults }, Manager: configuredManager(t),
 		Dial: groupDialer(t), Traces: new(model.Traces),

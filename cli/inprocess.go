@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
@@ -15,7 +16,7 @@ import (
 func init() {
 	inprocess.New = inProcess
 	inprocess.HostsOf = hostsOf
-	inprocess.CollectorOf = func(t *config.Target, h actions.Hosts) *collector.Collector {
+	inprocess.CollectorOf = func(t *config.Target, h inventory.Hosts) *collector.Collector {
 		return new(app).session(t, h, readsLogs).Collector
 	}
 	inprocess.Start = start
@@ -39,12 +40,12 @@ func inProcess(s inprocess.Setup) *inprocess.App {
 		ProcedureTarget: a.procedureTarget, Walkthrough: a.startWalkthrough,
 	}
 	p.Recover = func(
-		ctx context.Context, t *config.Target, h actions.Hosts, o inprocess.Recover, audit *actions.Audit,
+		ctx context.Context, t *config.Target, h inventory.Hosts, o inprocess.Recover, audit *actions.Audit,
 	) error {
 		return a.recoverTarget(ctx, t, h, recoverOptions{dry: o.Dry, json: o.JSON}, audit)
 	}
 	p.Roll = func(
-		ctx context.Context, t *config.Target, h actions.Hosts, o inprocess.Rolling, audit *actions.Audit,
+		ctx context.Context, t *config.Target, h inventory.Hosts, o inprocess.Rolling, audit *actions.Audit,
 	) error {
 		return a.rollTarget(ctx, t, h, rollingOptions{drain: o.Drain, settle: o.Settle}, audit)
 	}

@@ -3,8 +3,8 @@ package cli
 import (
 	"context"
 
+	"github.com/galeratop/galeratop/collector/kube"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/kube"
 	"github.com/galeratop/galeratop/model"
 )
 

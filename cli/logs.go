@@ -15,9 +15,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
@@ -198,7 +199,7 @@ var errNoEvents = errors.New("its end has no event of the cluster. Only the last
 	"of the journal, are read; to go further back, copy it here and run galeratop logs FILE")
 
 // fetchLogs reads the logs of all nodes at once, and notes in wish which nodes are Primary and which logs are missing.
-func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wish *timeline.Options) (sources []timeline.Source) {
+func fetchLogs(ctx context.Context, hosts *inventory.Hosts, s *model.Snapshot, wish *timeline.Options) (sources []timeline.Source) {
 	found, errs := make([]timeline.Source, len(s.Nodes)), make([]error, len(s.Nodes))
 	var all safe.Group
 	for i, n := range s.Nodes {

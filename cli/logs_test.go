@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
-	"github.com/galeratop/galeratop/report"
 )
 
 func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"iter"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
-	"github.com/galeratop/galeratop/report"
 )
 
 // How much of a recording the console loads, and how old its end may be: the recorder buffers the last minute.

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 )
 
 func TestTheConsoleTakesTheLastHalfHourOfARecorder(t *testing.T) {

@@ -4,8 +4,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/collector/timeline"
 )
 
 // timeFlag is a flag for a date, a time of day, or a span before the end.

@@ -16,14 +16,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/actions/preflight/gather"
-	"github.com/galeratop/galeratop/actions/preflight/trial"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/preflight"
+	"github.com/galeratop/galeratop/collector/preflight/gather"
+	"github.com/galeratop/galeratop/collector/preflight/trial"
+	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -245,7 +245,7 @@ func sstSize(ctx context.Context, t *config.Target, f *preflight.Facts) model.Nu
 		if n.ID == f.Self || !n.Synced() {
 			continue
 		}
-		s, err := ask.Dial(ctx, t.Driver, n.Address, n.Sample.Server.SparePort)
+		s, err := db.Dial(ctx, t.Driver, n.Address, n.Sample.Server.SparePort)
 		if err != nil {
 			continue
 		}

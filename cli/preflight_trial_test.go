@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 )
 
 func TestPreflightTriesOptionsOnlyForThisMachine(t *testing.T) {

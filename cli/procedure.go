@@ -8,8 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -43,7 +44,7 @@ const withLinks = model.SubjectUsage
 // startWalkthrough returns a walkthrough without a guide, fed with snapshots until stop is called. With settle, it
 // first waits for the findings to be confirmed. more is read besides what every action needs.
 func (a *app) startWalkthrough(
-	ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool, more model.Subject,
+	ctx context.Context, t *config.Target, hosts inventory.Hosts, audit *actions.Audit, settle bool, more model.Subject,
 ) (w *walkthrough.Walkthrough, stop func(), err error) {
 	reads := readsWork
 	if more&withLinks != 0 {

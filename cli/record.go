@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
-	"github.com/galeratop/galeratop/record"
 )
 
 const recordHelp = `record watches a cluster until it is interrupted. With -o it writes a recording, which galeratop replay plays in the console.

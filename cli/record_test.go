@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 )
 
 func TestRotationKeepsOneToTwoTimesTheMaxAge(t *testing.T) {

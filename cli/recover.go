@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/safe"
 )
@@ -89,7 +90,7 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 }
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
-func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o recoverOptions, audit *actions.Audit) error {
+func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts inventory.Hosts, o recoverOptions, audit *actions.Audit) error {
 	hosts.CopyDir = strings.TrimRight(o.copyDir, "/")
 	supposes := o.dry && o.keep != nil
 	if supposes {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/backup"
 )
@@ -32,7 +32,7 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 }
 
 // supposeKeep makes the same choice in a store that is not saved, for a dry run.
-func supposeKeep(scratch *apart.Store, s *model.Snapshot, names []string) error {
+func supposeKeep(scratch *splitbrain.Store, s *model.Snapshot, names []string) error {
 	losers, _, err := nodesNotKept(s, names)
 	if err != nil {
 		return err

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 )
 
 const replayHelp = `replay plays a recording of galeratop record in the console. All panes show what they showed then.

@@ -16,16 +16,16 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/report"
+	"github.com/galeratop/galeratop/collector/report/gather"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/privacy"
-	"github.com/galeratop/galeratop/report"
-	"github.com/galeratop/galeratop/report/gather"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -214,15 +214,15 @@ func nodesToSurvey(s *model.Snapshot) []*model.Node {
 type driver = func(address string) (*mysql.Config, error)
 
 // survey reads the schemas that match the patterns, or all if there are none. With private, accounts get pseudonyms.
-func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
+func survey(ctx context.Context, to driver, hosts *inventory.Hosts, private bool, s *model.Snapshot, schemas []string, done map[string]*report.Checked, progress func(name string, done, all int)) (*report.Checked, error) {
 	nodes := nodesToSurvey(s)
 	if len(nodes) == 0 {
 		return &report.Checked{Gaps: []report.Gap{{What: "all schemas", Why: "no server answers"}}}, nil
 	}
 	v := gather.Survey{Cluster: !s.PlainOnly(), Progress: progress, Done: done, Shares: nodes[0].Found.Shares}
 	server := func(n *model.Node) *gather.Server {
-		one := &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
-			return ask.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)
+		one := &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*db.Session, error) {
+			return db.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)
 		}}
 		if n.Manager != nil {
 			one.Manager = n.Manager.Kind

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/safe"
 )
@@ -102,7 +103,7 @@ func (a *app) runRolling(ctx context.Context, f config.Flags, o rollingOptions) 
 }
 
 // rollTarget guides the operator through a rolling restart.
-func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o rollingOptions, audit *actions.Audit) error {
+func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts inventory.Hosts, o rollingOptions, audit *actions.Audit) error {
 	if o.stoppable != "" {
 		return a.awaitStoppable(ctx, t, hosts, o, audit)
 	}

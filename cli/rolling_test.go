@@ -15,6 +15,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/demo/group"
@@ -51,7 +52,7 @@ func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o 
 }
 
 func rollWith(
-	t *testing.T, sim *demo.Cluster, hosts actions.Hosts, audit *actions.Audit, o rollingOptions, out *program.Typist,
+	t *testing.T, sim *demo.Cluster, hosts inventory.Hosts, audit *actions.Audit, o rollingOptions, out *program.Typist,
 ) (string, error) {
 	t.Helper()
 	path := program.File(t, "config.toml",
@@ -159,7 +160,7 @@ func TestWithoutHostsARollingRestartIsRefusedBeforeItDrains(t *testing.T) {
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 		for _, dry := range []bool{true, false} {
 			o := rollingOptions{drain: time.Second, dry: dry}
-			text, err := rollWith(t, sim, actions.Hosts{}, audit, o, &program.Typist{Answers: []string{"shop", "q"}})
+			text, err := rollWith(t, sim, inventory.Hosts{}, audit, o, &program.Typist{Answers: []string{"shop", "q"}})
 			exit, ok := errors.AsType[*exitError](err)
 			if !ok || exit.code != exitRefused || !strings.Contains(text, "host_command") || journalOf(t, audit) != "" {
 				t.Errorf("dry: %t: %v\n%s", dry, err, text)

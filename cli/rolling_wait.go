@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 )
@@ -21,7 +22,7 @@ const (
 // awaitStoppable returns nil only once the node may be stopped. The timeout includes connecting, so that a caller knows
 // the latest moment of a yes.
 func (a *app) awaitStoppable(
-	ctx context.Context, t *config.Target, hosts actions.Hosts, o rollingOptions, audit *actions.Audit,
+	ctx context.Context, t *config.Target, hosts inventory.Hosts, o rollingOptions, audit *actions.Audit,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -42,7 +42,7 @@ func TestWaitingForANodeEndsWhenItMayBeStopped(t *testing.T) {
 		sim, audit := simulate(t, demo.Options{Threads: 4, Seed: 5}), actiontest.TempAudit(t)
 		wait := func(node string, timeout time.Duration) (code int) {
 			o := rollingOptions{stoppable: node, timeout: timeout, settle: time.Second}
-			_, err := rollWith(t, sim, actions.Hosts{}, audit, o, &program.Typist{})
+			_, err := rollWith(t, sim, inventory.Hosts{}, audit, o, &program.Typist{})
 			if exit, ok := errors.AsType[*exitError](err); ok {
 				t.Log(err)
 				return exit.code

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
 )
 
 // root runs the live console and is the parent of all other commands.

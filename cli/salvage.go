@@ -13,13 +13,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -235,7 +235,7 @@ func defineFrom(ctx context.Context, t *config.Target, s *model.Snapshot, saved 
 		return noAnswer("no Synced node has the history of %s, %s: is this the right cluster?", saved.Kept.Node,
 			saved.Kept.History)
 	}
-	session, err := ask.Dial(ctx, t.Driver, s.Nodes[i].Address, model.Num{})
+	session, err := db.Dial(ctx, t.Driver, s.Nodes[i].Address, model.Num{})
 	if err != nil {
 		return err
 	}

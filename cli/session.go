@@ -11,13 +11,14 @@ import (
 	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/collector/source"
+	"github.com/galeratop/galeratop/collector/source/backups"
+	"github.com/galeratop/galeratop/collector/source/checks"
 	"github.com/galeratop/galeratop/config"
-	backups "github.com/galeratop/galeratop/internal/around/backup/source"
-	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/serving/incident"
-	"github.com/galeratop/galeratop/internal/source"
-	"github.com/galeratop/galeratop/internal/source/checks"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 )
@@ -27,7 +28,7 @@ import (
 type session struct {
 	*collector.Collector
 	target  *config.Target
-	hosts   actions.Hosts
+	hosts   inventory.Hosts
 	options collector.Options
 	state   stateDir
 	// balancers returns the clients for actions. The collector closes its own.
@@ -49,7 +50,7 @@ const (
 	readsAll                        // for every command that gives a verdict
 )
 
-func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Options, reads hostReads) *session {
+func (a *app) newSession(t *config.Target, hosts inventory.Hosts, o collector.Options, reads hostReads) *session {
 	if hosts.Known() || hosts.Manager != nil {
 		o.Manager = hosts.ManagerOf
 	}
@@ -85,7 +86,7 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 	}
 }
 
-func (a *app) session(t *config.Target, hosts actions.Hosts, reads hostReads) *session {
+func (a *app) session(t *config.Target, hosts inventory.Hosts, reads hostReads) *session {
 	return a.sessionTelling(t, hosts, reads, func(string) {}) // a line would break the screen, or a check's output
 }
 
@@ -94,7 +95,7 @@ func (a *app) watchingSession(t *config.Target) *session {
 	return a.sessionTelling(t, hostsOf(t), readsAll, func(text string) { a.warn(model.Printable(text, 500)) })
 }
 
-func (a *app) sessionTelling(t *config.Target, hosts actions.Hosts, reads hostReads, tell func(string)) *session {
+func (a *app) sessionTelling(t *config.Target, hosts inventory.Hosts, reads hostReads, tell func(string)) *session {
 	o, settings := a.collectorOptions(t, hosts), t.Follow(tell)
 	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
 	o.LimitsNow = func() model.Limits { return settings().Limits }
@@ -103,7 +104,7 @@ func (a *app) sessionTelling(t *config.Target, hosts actions.Hosts, reads hostRe
 	return s
 }
 
-func (a *app) collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
+func (a *app) collectorOptions(t *config.Target, hosts inventory.Hosts) collector.Options {
 	backups := backups.Sources{
 		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups,
 		Expected: t.BackupMaxAge > 0,

@@ -7,11 +7,11 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -34,15 +34,15 @@ func (a *app) namesFiles(f *config.Flags) bool {
 
 // quietCollector returns a collector that reads no logs.
 func (a *app) quietCollector(t *config.Target) *collector.Collector {
-	o := a.collectorOptions(t, actions.Hosts{})
+	o := a.collectorOptions(t, inventory.Hosts{})
 	o.Identify = identifier(t, hostsOf(t))
-	return a.newSession(t, actions.Hosts{}, o, readsLogs).Collector
+	return a.newSession(t, inventory.Hosts{}, o, readsLogs).Collector
 }
 
 // membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.
 func (a *app) membersWithHosts(
 	ctx context.Context, t *config.Target, files string,
-) (*actions.Hosts, *model.Snapshot, error) {
+) (*inventory.Hosts, *model.Snapshot, error) {
 	hosts := hostsOf(t)
 	if !hosts.Known() {
 		const text = "%s has no host_command, so its %s cannot be fetched: add --ssh, or name copies of them"
@@ -63,7 +63,7 @@ func (a *app) findMembers(ctx context.Context, t *config.Target) (*model.Snapsho
 	return awaitMembers(ctx, col, first), nil
 }
 
-func filesOf(hosts *actions.Hosts, n *model.Node) *host.Files {
+func filesOf(hosts *inventory.Hosts, n *model.Node) *host.Files {
 	name, facts := hosts.Of(n)
 	return &host.Files{Transport: hosts.Transport, Host: name, Facts: facts}
 }

@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/remote"
+	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/remote"
-	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
@@ -141,7 +141,7 @@ func useOwnHost(ctx context.Context, t *config.Target) {
 }
 
 // identifier returns how the collector asks a node's host who it is, or nil. Anybody may read this machine's options.
-func identifier(t *config.Target, hosts actions.Hosts) func(context.Context, *model.Node) (*member.Identity, error) {
+func identifier(t *config.Target, hosts inventory.Hosts) func(context.Context, *model.Node) (*member.Identity, error) {
 	switch {
 	case hosts.Transport.InContainer() || hosts.Transport.Through != nil:
 		return nil

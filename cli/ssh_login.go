@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -17,7 +17,7 @@ const nextLoginAfter = time.Second
 // they are likely to want one once they are started: nothing can be asked then.
 func refusesLogin(ctx context.Context, t *config.Target) bool {
 	refused, answered := firstLogin(ctx, t.Site.Entered(), func(ctx context.Context, name string) error {
-		s, err := ask.Dial(ctx, t.Driver, name, model.Num{})
+		s, err := db.Dial(ctx, t.Driver, name, model.Num{})
 		if err == nil {
 			s.Close()
 		}
@@ -47,7 +47,7 @@ func firstLogin(
 		}
 		select {
 		case err := <-results:
-			if err == nil || ask.KindOf(err) == model.FailAccess {
+			if err == nil || db.KindOf(err) == model.FailAccess {
 				return err != nil, true
 			}
 			open--

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/statefile"
@@ -15,7 +15,7 @@ import (
 // stateDir is what a command remembers between its runs. Its path is "" if the user has no home directory.
 type stateDir struct {
 	path     string
-	partings *apart.Store
+	partings *splitbrain.Store
 }
 
 // env returns the environment that decides on the configuration and the state directory.
@@ -30,7 +30,7 @@ func (a *app) state() stateDir {
 	a.opening.Do(func() {
 		env := a.env()
 		a.opened.path = statefile.DirOf(env.Get("XDG_STATE_HOME"), env.Home)
-		a.opened.partings = apart.New(a.opened.file(statefile.Partings))
+		a.opened.partings = splitbrain.New(a.opened.file(statefile.Partings))
 	})
 	return a.opened
 }

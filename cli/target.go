@@ -12,8 +12,8 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"

@@ -9,13 +9,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/topsql"
-	"github.com/galeratop/galeratop/record"
 )
 
 const topHelp = `top ranks statements by their total time, as the Top queries pane does.
@@ -121,7 +121,7 @@ func (a *app) rankNow(ctx context.Context, t *config.Target, period time.Duratio
 		}
 		sum.Add(s)
 		progress.show("Watching for " + humanize.Span(max(end.Sub(s.At), time.Second)) + " more; Ctrl-C ends early")
-		if !s.At.Before(end) && (digestsReach(s, end) || s.At.Sub(end) > 2*ask.Digests.Cadence.Visible) {
+		if !s.At.Before(end) && (digestsReach(s, end) || s.At.Sub(end) > 2*db.Digests.Cadence.Visible) {
 			break
 		}
 	}

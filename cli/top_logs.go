@@ -14,18 +14,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/collector/slowlog"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/slowlog"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/ranking"
-	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 )
 
 func (a *app) rankFiles(ctx context.Context, paths []string, o *topOptions) (*ranking.Ranking, error) {
@@ -138,7 +137,7 @@ func slowLogOf(ctx context.Context, t *config.Target, n *model.Node) (slowLogSet
 		return slowLogSettings{}, errors.New("its server does not answer, so copy the file and name it")
 	}
 	var v map[string]string
-	read := func(ctx context.Context, s *ask.Session) (err error) {
+	read := func(ctx context.Context, s *db.Session) (err error) {
 		v, err = s.Globals(ctx, "slow_query_log", "slow_query_log_file", "log_output", "datadir", "log_slow_rate_limit")
 		return err
 	}
@@ -157,7 +156,7 @@ func slowLogOf(ctx context.Context, t *config.Target, n *model.Node) (slowLogSet
 	return log, err
 }
 
-func (l *slowLogs) readNode(ctx context.Context, t *config.Target, hosts *actions.Hosts, n *model.Node) error {
+func (l *slowLogs) readNode(ctx context.Context, t *config.Target, hosts *inventory.Hosts, n *model.Node) error {
 	switch {
 	case l.server.inFile && hosts.Known():
 		return l.readHost(ctx, n.Name, filesOf(hosts, n), l.server.file)
@@ -185,7 +184,7 @@ func (l *slowLogs) readTable(ctx context.Context, t *config.Target, n *model.Nod
 	sql := fmt.Sprintf("SELECT UNIX_TIMESTAMP(%s), query_time, rows_examined, rows_sent, %s, db, LEFT(sql_text, %d) "+
 		"FROM mysql.slow_log WHERE %s >= FROM_UNIXTIME(%d) AND %[1]s <= FROM_UNIXTIME(%[6]d) LIMIT %d",
 		start, changed, textLimit, end, period.From.Unix(), period.To.Unix(), rowLimit)
-	count := func(r ask.Row) {
+	count := func(r db.Row) {
 		rows++
 		l.count(n.Name, &slowlog.Entry{
 			Start: time.Unix(0, 0).Add(r.Duration(0, time.Second)), Took: slowlog.QueryTime(r.Raw(1)),
@@ -193,8 +192,8 @@ func (l *slowLogs) readTable(ctx context.Context, t *config.Target, n *model.Nod
 			Text: []byte(r.Raw(6)), Cut: len(r.Raw(6)) >= textLimit,
 		})
 	}
-	read := func(ctx context.Context, s *ask.Session) error {
-		if err := s.Exec(ctx, dial.TimeLimit(server, timeLimit)+", time_zone = '+00:00'"); err != nil {
+	read := func(ctx context.Context, s *db.Session) error {
+		if err := s.Exec(ctx, db.TimeLimit(server, timeLimit)+", time_zone = '+00:00'"); err != nil {
 			return err
 		}
 		return s.Rows(ctx, sql, rowLimit, count)

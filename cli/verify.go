@@ -11,10 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
-	"github.com/galeratop/galeratop/verify/summary"
 )
 
 const verifyHelp = `verify compares the rows of all tables on all servers of a cluster, and on its replicas, while they are in use. It only
@@ -80,7 +79,7 @@ func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (i
 	if o.json {
 		err = json.NewEncoder(a.out).Encode(result)
 	} else {
-		_, err = io.WriteString(a.out, summary.Text(cmp.Or(s.Cluster, t.Seeds[0]), statusNames[verifyCode(result)], result))
+		_, err = io.WriteString(a.out, verify.Text(cmp.Or(s.Cluster, t.Seeds[0]), statusNames[verifyCode(result)], result))
 	}
 	if err != nil || o.json || !a.onTerminal() || t.ReadOnly || !clearsSplitBrain(s, result) {
 		return verifyCode(result), err
@@ -133,7 +132,7 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	result, err := verify.Run(ctx, verify.Options{
 		From: from, Save: kept.Save,
 		Driver: t.Driver, Latest: func() *model.Snapshot { return col.Await(ctx) },
-		Tables: o.tables, Fast: !o.gentle, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(summary.Progress(now)) },
+		Tables: o.tables, Fast: !o.gentle, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(verify.ProgressLine(now)) },
 	})
 	progress.clear()
 	if errors.Is(err, verify.ErrNoTables) {

@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
 )
 
 func TestADifferenceIsKeptUntilAWholeComparisonFindsNone(t *testing.T) {
-	s, store := actiontest.Group(model.FlavourMariaDB).Snapshot, apart.New("")
+	s, store := actiontest.Group(model.FlavourMariaDB).Snapshot, splitbrain.New("")
 	for i, c := range []struct {
 		verdict  verify.Verdict
 		outliers []string

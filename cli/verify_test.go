@@ -8,11 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
-	"github.com/galeratop/galeratop/verify/summary"
 )
 
 func compared() *verify.Result {
@@ -63,7 +62,7 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 	} {
 		r := compared()
 		c.change(r)
-		text := summary.Text("shop", statusNames[verifyCode(r)], r)
+		text := verify.Text("shop", statusNames[verifyCode(r)], r)
 		if code := verifyCode(r); code != c.code {
 			t.Errorf("exit code %d, not %d: %s", code, c.code, text)
 		}

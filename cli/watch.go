@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"

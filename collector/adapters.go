@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/model"
 )
 

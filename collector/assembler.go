@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 )

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -82,7 +82,7 @@ func steadyTimes(now, before []model.Backend) {
 }
 
 func balancerFailure(s *balancer.Settings, err error, now time.Time) *model.Failure {
-	kind, reason := ask.KindOf(err), err.Error()
+	kind, reason := db.KindOf(err), err.Error()
 	own, isOwn := errors.AsType[*balancer.Error](err)
 	switch {
 	case isOwn:

@@ -11,13 +11,13 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/collector/roster"
-	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/collector/source"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/pool"
-	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 )
@@ -53,11 +53,11 @@ type Options struct {
 	// Balancers are polled beside the nodes, and closed when Run returns.
 	Balancers []balancer.Client
 	// Apart records diverged data; nil uses an in-memory store.
-	Apart *apart.Store
+	Apart *splitbrain.Store
 	// Identify asks the host at a node's address who it is, and whom its files list. It is optional.
 	Identify func(ctx context.Context, n *model.Node) (*access.Identity, error)
 	// Log reads the error log on a node's host; nil without host access.
-	Log func(ctx context.Context, n *model.Node) (*apart.Log, error)
+	Log func(ctx context.Context, n *model.Node) (*splitbrain.Log, error)
 	// Size returns the size of a node's data directory in bytes; nil without host access.
 	Size func(ctx context.Context, n *model.Node, flavour model.Flavour) (int64, error)
 	// Presented returns the certificates on a node's group port, asked from its host; nil without host access.
@@ -102,7 +102,7 @@ type Collector struct {
 // New returns a collector that is idle until Run.
 func New(options Options) *Collector {
 	if options.Apart == nil {
-		options.Apart = apart.New("")
+		options.Apart = splitbrain.New("")
 	}
 	if options.Resolve == nil {
 		options.Resolve = net.DefaultResolver.LookupNetIP

@@ -4,24 +4,24 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 )
 
 func TestARowIsReadAgainByItsThreadInEveryForm(t *testing.T) {
-	for _, st := range []*ask.Statement{ask.ThreadsOf([]uint64{7, 8}), ask.TransactionsOf([]uint64{7, 8})} {
+	for _, st := range []*db.Statement{db.ThreadsOf([]uint64{7, 8}), db.TransactionsOf([]uint64{7, 8})} {
 		for _, f := range st.Forms {
 			if !strings.Contains(f.SQL, " IN (7,8) ") || strings.Contains(f.SQL, "<>") {
 				t.Errorf("%s: %s", st.Name, f.SQL)
 			}
 		}
 	}
-	if strings.Contains(ask.Processes.Forms[0].SQL, "IN (7,8)") {
+	if strings.Contains(db.Processes.Forms[0].SQL, "IN (7,8)") {
 		t.Error("the statement of the pollers was changed")
 	}
 }
 
 func TestAProcessKnowsItsOwnConnections(t *testing.T) {
-	o := ask.OwnThreads{Of: make(map[string][]uint64)}
+	o := db.OwnThreads{Of: make(map[string][]uint64)}
 	o.Add("a", 1)
 	o.Add("a", 2)
 	o.Add("b", 1)

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 	"github.com/galeratop/galeratop/model"
@@ -25,7 +25,7 @@ func TestAHangingStateDirectoryStopsNothing(t *testing.T) {
 	statefiletest.Hang(t, partings)
 	w := watch(t, Options{
 		Seeds: c.Addresses()[:1], Driver: c.Driver, Interval: 100 * time.Millisecond,
-		Roster: roster.File{Path: members}, Apart: apart.New(partings),
+		Roster: roster.File{Path: members}, Apart: splitbrain.New(partings),
 	})
 	ctx := timeoutContext(t, 30*time.Second)
 	if w.Await(ctx); ctx.Err() != nil {

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,7 +35,7 @@ type earlier struct {
 }
 
 // addEarlier passes on the events of a node's log.
-func (a *assembler) addEarlier(id string, log *apart.Log) {
+func (a *assembler) addEarlier(id string, log *splitbrain.Log) {
 	name := cmp.Or(log.Name, id)
 	if n := a.logs.latest.Node(id); n != nil && (n.Sample != nil || log.Name == "") {
 		name = n.Name

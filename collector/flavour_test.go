@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
@@ -28,7 +28,7 @@ func simulated(t *testing.T, flavour model.Flavour) (driver func(string) (*mysql
 func TestEverySessionKnowsAtOnceWhatKindOfServerAnswers(t *testing.T) {
 	for _, flavour := range []model.Flavour{model.FlavourMariaDB, model.FlavourPXC} {
 		driver, address := simulated(t, flavour)
-		s, err := ask.Dial(t.Context(), driver, address, model.Num{})
+		s, err := db.Dial(t.Context(), driver, address, model.Num{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestEverySessionKnowsAtOnceWhatKindOfServerAnswers(t *testing.T) {
 			t.Errorf("an action's session takes %s for %s", flavour, got)
 		}
 		s.Close()
-		err = inspect.NewInspector(driver).Session(t.Context(), address, nil, func(_ context.Context, s *ask.Session) error {
+		err = inspect.NewInspector(driver).Session(t.Context(), address, nil, func(_ context.Context, s *db.Session) error {
 			if s.Server.Flavour != flavour {
 				t.Errorf("an inspection takes %s for %s", flavour, s.Server.Flavour)
 			}
@@ -90,7 +90,7 @@ func TestOutsideOfAPrimaryComponentTheMembersOfTheLastOneAreRead(t *testing.T) {
 		}
 	}
 	c.Advance(20 * time.Second)
-	s, err := ask.Dial(t.Context(), c.Driver, c.Addresses()[0], model.Num{})
+	s, err := db.Dial(t.Context(), c.Driver, c.Addresses()[0], model.Num{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func TestTheFlavourFollowsFromWhatTheServerSaysOfItself(t *testing.T) {
 		{model.Server{Flavour: model.FlavourMariaDB, Provider: lib, Comment: "mariadb.org binary distribution"}, model.FlavourMariaDB},
 	} {
 		s := c.server
-		if ask.DetectFlavour(&s, ask.HasProvider(&s)); s.Flavour != c.want {
+		if db.DetectFlavour(&s, db.HasProvider(&s)); s.Flavour != c.want {
 			t.Errorf("%+v is taken for %s", c.server, s.Flavour)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/backoff"
-	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )

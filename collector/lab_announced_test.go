@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 	"github.com/galeratop/galeratop/model"
@@ -83,14 +83,14 @@ func splitWhileLocked(t *testing.T, c *cluster.Cluster) {
 	path := filepath.Join(t.TempDir(), "apart.json")
 	release := statefiletest.Lock(t, path)
 	splitApart(timeoutContext(t, 2*time.Minute), t, c, 1, 1)
-	w := watch(t, Options{Seeds: c.Addresses(), Driver: credentials("mon"), Apart: apart.New(path), Interval: 200 * time.Millisecond})
+	w := watch(t, Options{Seeds: c.Addresses(), Driver: credentials("mon"), Apart: splitbrain.New(path), Interval: 200 * time.Millisecond})
 	w.within(150, "the split brain and its sides", func(s *model.Snapshot) bool {
 		return len(s.Partings) == 1 && slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "split-brain" })
 	})
 	later := *w.next()
 	release()
 	w.stop()
-	if apart.New(path).Fill(&later); len(later.Partings) != 1 {
+	if splitbrain.New(path).Fill(&later); len(later.Partings) != 1 {
 		t.Errorf("stored: %+v", later.Partings)
 	}
 }

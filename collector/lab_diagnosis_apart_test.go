@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -69,10 +69,10 @@ func mergedByIST(t *testing.T, c *cluster.Cluster) {
 	}
 	// A console without host access learns of it from the shared store.
 	book := filepath.Join(t.TempDir(), "apart.json")
-	first := watch(t, Options{Seeds: c.Addresses(), Driver: w.options.Driver, Log: w.options.Log, Apart: apart.New(book)})
+	first := watch(t, Options{Seeds: c.Addresses(), Driver: w.options.Driver, Log: w.options.Log, Apart: splitbrain.New(book)})
 	first.expect(merged)
 	first.stop()
-	second := watch(t, Options{Seeds: c.Addresses()[:1], Driver: w.options.Driver, Apart: apart.New(book)})
+	second := watch(t, Options{Seeds: c.Addresses()[:1], Driver: w.options.Driver, Apart: splitbrain.New(book)})
 	second.within(5, "the same without logs", func(s *model.Snapshot) bool { return finding(s, "apart") != nil })
 
 	rebuild(ctx, t, c.Node(3))

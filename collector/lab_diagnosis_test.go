@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -80,12 +80,12 @@ func holdLock(ctx context.Context, t *testing.T, n *cluster.Node, statements ...
 }
 
 // logsOf reads the error logs locally instead of through host commands.
-func logsOf(c *cluster.Cluster) func(context.Context, *model.Node) (*apart.Log, error) {
-	return func(_ context.Context, n *model.Node) (*apart.Log, error) {
+func logsOf(c *cluster.Cluster) func(context.Context, *model.Node) (*splitbrain.Log, error) {
+	return func(_ context.Context, n *model.Node) (*splitbrain.Log, error) {
 		for _, node := range c.Nodes() {
 			if node.Address == n.Address {
 				text, err := os.ReadFile(node.ErrorLog)
-				return apart.ParseLog(string(text), time.Local), err
+				return splitbrain.ParseLog(string(text), time.Local), err
 			}
 		}
 		return nil, fs.ErrNotExist

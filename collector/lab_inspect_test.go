@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -70,11 +70,11 @@ func (b *inspectFixture) runs(ctx context.Context, statement string) model.Proce
 func (b *inspectFixture) process(ctx context.Context, id uint64) model.Process {
 	b.t.Helper()
 	cfg, _ := credentials("lab")(b.n.Address)
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	must(b.t, err)
 	defer s.Close()
 	var sample model.Sample
-	must(b.t, s.Ask(ctx, ask.Processes, &sample, 500))
+	must(b.t, s.Ask(ctx, db.Processes, &sample, 500))
 	for _, p := range sample.Processes.Rows {
 		if p.ID == id {
 			return p

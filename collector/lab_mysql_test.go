@@ -11,9 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -65,7 +64,7 @@ var onlyOnPXC = regexp.MustCompile(`mysql\.wsrep_|pxc_cluster_view|'(TIME_MS|(TA
 func mysqlAnswersAsPXC(t *testing.T, p *mysqlPair) {
 	ctx := timeoutContext(t, time.Minute)
 	cfg, _ := credentials("lab")(p.source.Address)
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	must(t, err)
 	defer s.Close()
 	s.Server.Flavour = model.FlavourPXC
@@ -73,7 +72,7 @@ func mysqlAnswersAsPXC(t *testing.T, p *mysqlPair) {
 	for _, perfSchema := range []model.Flag{model.On, model.Off} {
 		s.Server.PerfSchema = perfSchema
 		all = append(all, inspect.InspectorQueries(&s.Server, 1)...)
-		for _, st := range ask.Statements() {
+		for _, st := range db.Statements() {
 			if form, ok := st.Form(&s.Server); ok {
 				all = append(all, form.Bounded(50))
 			}
@@ -83,9 +82,9 @@ func mysqlAnswersAsPXC(t *testing.T, p *mysqlPair) {
 	all = slices.Compact(all)
 	t.Logf("%d statements", len(all))
 	for _, sql := range all {
-		switch err := s.Each(ctx, sql, 0, func(ask.Row) {}); {
+		switch err := s.Each(ctx, sql, 0, func(db.Row) {}); {
 		case err == nil:
-		case onlyOnPXC.MatchString(err.Error()), errors.Is(err, ask.ErrNoForm): // or withheld for a defect of PXC
+		case onlyOnPXC.MatchString(err.Error()), errors.Is(err, db.ErrNoForm): // or withheld for a defect of PXC
 			t.Log(err)
 		default:
 			t.Errorf("%v\n%s", err, sql)
@@ -119,14 +118,14 @@ func mysqlFollows(t *testing.T, p *mysqlPair) {
 func mysqlLinkThreads(t *testing.T, p *mysqlPair) {
 	ctx := timeoutContext(t, time.Minute)
 	cfg, _ := credentials("lab")(p.replica.Address)
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	must(t, err)
 	defer s.Close()
 	for _, sql := range []string{"STOP REPLICA", "START REPLICA", "DO SLEEP(1)"} {
 		must(t, s.Exec(ctx, p.replica.Dialect(sql)))
 	}
 	var sample model.Sample
-	must(t, s.Ask(ctx, ask.Processes, &sample, 50))
+	must(t, s.Ask(ctx, db.Processes, &sample, 50))
 	if slices.ContainsFunc(sample.Processes.Rows, func(p model.Process) bool { return p.User == "lab" }) {
 		t.Errorf("%+v", sample.Processes.Rows)
 	}
@@ -365,20 +364,20 @@ func runAllStatements(t *testing.T, address string, flavour model.Flavour) {
 	t.Helper()
 	ctx := timeoutContext(t, 20*time.Second)
 	cfg, _ := credentials("lab")(address)
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	must(t, err)
 	defer s.Close()
-	must(t, s.Exec(ctx, dial.Settings)) // Open would hide a refusal
-	for _, st := range ask.Statements() {
+	must(t, s.Exec(ctx, db.SessionSettings)) // Open would hide a refusal
+	for _, st := range db.Statements() {
 		sample := model.Sample{Server: s.Server}
-		for _, whole := range []*ask.Statement{ask.Locks, ask.Settings, ask.Replication, ask.Registry, ask.BinaryLogs, ask.Tallies} {
+		for _, whole := range []*db.Statement{db.Locks, db.Settings, db.Replication, db.Registry, db.BinaryLogs, db.Tallies} {
 			whole.Start(&sample) // what its parts add to
 		}
-		ask.Deadlocks.Start(&sample)
-		ask.OSThreads.Start(&sample)
+		db.Deadlocks.Start(&sample)
+		db.OSThreads.Start(&sample)
 		form, ok := st.Form(&s.Server)
 		if !ok {
-			if unaided := slices.ContainsFunc(st.Forms, func(f ask.Form) bool {
+			if unaided := slices.ContainsFunc(st.Forms, func(f db.Form) bool {
 				return !f.PerfS && f.Since <= s.Server.Release && (f.Until == 0 || s.Server.Release < f.Until) && (f.Flavours == nil || slices.Contains(f.Flavours, flavour))
 			}); unaided {
 				t.Errorf("%s: no form for %s", st.Name, s.Server.Version)

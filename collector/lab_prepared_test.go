@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -16,19 +16,19 @@ func TestTheStatementOfEachTickIsSentOnce(t *testing.T) {
 	for _, kept := range []string{"100", "0"} {
 		must(t, n.Exec(ctx, "SET GLOBAL max_prepared_stmt_count = "+kept))
 		cfg, _ := credentials("lab")(n.Address)
-		s, err := ask.Open(ctx, cfg)
+		s, err := db.Open(ctx, cfg)
 		must(t, err)
 		received := func() int64 {
 			var bytes int64
-			must(t, s.Rows(ctx, "SHOW SESSION STATUS LIKE 'Bytes_received'", 1, func(r ask.Row) { bytes = r.Num(1).V }))
+			must(t, s.Rows(ctx, "SHOW SESSION STATUS LIKE 'Bytes_received'", 1, func(r db.Row) { bytes = r.Num(1).V }))
 			return bytes
 		}
 		sample := model.Sample{Server: s.Server}
-		must(t, s.Ask(ctx, ask.Status, &sample, 0))
+		must(t, s.Ask(ctx, db.Status, &sample, 0))
 		before := received()
 		for range 10 {
 			sample.Status = model.Status{}
-			must(t, s.Ask(ctx, ask.Status, &sample, 0))
+			must(t, s.Ask(ctx, db.Status, &sample, 0))
 			if !sample.Status.Uptime.Known || sample.Status.ClusterStatus != "Primary" {
 				t.Fatalf("with room for %s statements: %+v", kept, sample.Status)
 			}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -27,7 +27,7 @@ func diagnoseRefusal(t *testing.T, c *cluster.Cluster) {
 	cfg, err := credentials("shop")(c.Node(2).Address)
 	must(t, err)
 	for range 12 { // as many as there is room for
-		s, err := ask.Open(full, cfg)
+		s, err := db.Open(full, cfg)
 		if err != nil {
 			break
 		}

@@ -8,10 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"go.uber.org/goleak"
+
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"go.uber.org/goleak"
 )
 
 // labStep is a subtest that leaves the cluster healthy.
@@ -243,12 +244,12 @@ func fullServer(t *testing.T, c *cluster.Cluster) {
 	w.shows("three nodes", synced(3))
 	must(t, n.Exec(ctx, "SET GLOBAL max_connections = 10"))
 	defer func() { must(t, n.Exec(ctx, "SET GLOBAL max_connections = 151")) }()
-	var crowd []*ask.Session
+	var crowd []*db.Session
 	for {
 		cfg, _ := credentials("shop")(n.Address)
-		s, err := ask.Open(ctx, cfg)
+		s, err := db.Open(ctx, cfg)
 		if err != nil {
-			if ask.KindOf(err) != model.FailFull {
+			if db.KindOf(err) != model.FailFull {
 				t.Fatal(err)
 			}
 			break
@@ -279,7 +280,7 @@ func fullServer(t *testing.T, c *cluster.Cluster) {
 	for _, k := range kill {
 		must(t, n.Exec(ctx, k))
 		cfg, _ := credentials("shop")(n.Address)
-		if s, err := ask.Open(ctx, cfg); err == nil {
+		if s, err := db.Open(ctx, cfg); err == nil {
 			crowd = append(crowd, s)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -295,7 +295,7 @@ func (a *assembler) startLookup(host string) {
 		for _, ip := range ips {
 			found.addresses = append(found.addresses, ip.Unmap().String())
 		}
-		found.unanswered = ask.LookupFailed(err)
+		found.unanswered = db.LookupFailed(err)
 	}, func(error) {
 		found.at = time.Now()
 		a.hosts[host] = found

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/cost"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +24,7 @@ const (
 
 // lister reads a server's process lists, one at a time, so that a slow one never holds up the status.
 type lister struct {
-	open     func(context.Context) (*ask.Session, error)
+	open     func(context.Context) (*db.Session, error)
 	failures *readFailures
 
 	pending chan listing // nil unless a list is being read
@@ -34,7 +34,7 @@ type lister struct {
 	late    bool // the last list took longer than its status waits
 
 	// While a list is pending, these belong to its goroutine.
-	session  *ask.Session
+	session  *db.Session
 	slowList time.Time // when the full list last took longer than slowListTime
 }
 
@@ -115,34 +115,34 @@ func (l *lister) read(ctx context.Context, s *model.Sample, want request) (err e
 	list, bound := l.statement(s, want)
 	allTexts := want.onScreen&(model.SubjectProcesses|model.SubjectProfile) != 0
 	err = l.session.AskThreads(ctx, list, s, bound, want.pinned, allTexts)
-	if list == ask.Processes && time.Since(s.At) > slowListTime {
+	if list == db.Processes && time.Since(s.At) > slowListTime {
 		l.slowList = time.Now()
 	}
-	if ask.Broken(err) || (err != nil && ask.KindOf(err) == model.FailTimeout) {
+	if db.Broken(err) || (err != nil && db.KindOf(err) == model.FailTimeout) {
 		return err
 	}
 	if err != nil {
 		s.Processes.Error = model.Printable(err.Error(), 300)
 	}
-	s.Processes.Own = ask.Own.List(s.Server.UUID)
+	s.Processes.Own = db.Own.List(s.Server.UUID)
 	s.Processes.Count(bound, want.pinned, &s.Status)
 	return nil
 }
 
 // statement returns the cheapest adequate process list statement and its row limit.
-func (l *lister) statement(s *model.Sample, want request) (*ask.Statement, int) {
+func (l *lister) statement(s *model.Sample, want request) (*db.Statement, int) {
 	// The limit is for idle clients, and must not cut those that run.
 	rows := max(want.rows, int(s.Status.ThreadsRunning.V)+want.rows/2)
 	connected := s.Status.ThreadsConnected
 	inFull := (want.onScreen|want.wanted)&model.SubjectProcesses != 0
-	brief := !inFull && connected.Known && connected.V <= int64(ask.ShowLimit(want.rows))
+	brief := !inFull && connected.Known && connected.V <= int64(db.ShowLimit(want.rows))
 	if cost.LoadOf(&s.Status, s.At).PiledUp() {
 		rows, brief = pileUpRows, true
 	}
-	if _, can := ask.ShowProcesses.Form(&s.Server); can && (brief || time.Since(l.slowList) <= slowListPause) {
-		return ask.ShowProcesses, max(rows, ask.ShowRows) + len(want.pinned)
+	if _, can := db.ShowProcesses.Form(&s.Server); can && (brief || time.Since(l.slowList) <= slowListPause) {
+		return db.ShowProcesses, max(rows, db.ShowRows) + len(want.pinned)
 	}
-	return ask.Processes, rows + len(want.pinned)
+	return db.Processes, rows + len(want.pinned)
 }
 
 // close gives up a pending list and the connection. The last list stays.

@@ -4,17 +4,17 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/source"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
 // logReader reads each node's error log at startup and a few seconds after its membership changes, the only time that
 // the log says anything new about its data. outages.go has it read more often while a node is absent.
 type logReader struct {
-	read    func(context.Context, *model.Node) (*apart.Log, error) // nil without host access
-	nodes   map[string]*logState                                   // by node
+	read    func(context.Context, *model.Node) (*splitbrain.Log, error) // nil without host access
+	nodes   map[string]*logState                                        // by node
 	latest  *model.Snapshot
 	since   time.Time // start of the current wait for logs, or zero
 	earlier earlier
@@ -40,7 +40,7 @@ type logState struct {
 
 type logResult struct {
 	id     string
-	log    *apart.Log // nil if unreadable
+	log    *splitbrain.Log // nil if unreadable
 	host   *errorlog.Host
 	absent bool // the node, when the read began
 }

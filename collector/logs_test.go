@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +24,9 @@ View:
 	0: a1b2c3d4-0000-11f0-9b1e-8e0d5e3c1a77, db7
 ====
 `
-		log := func(context.Context, *model.Node) (*apart.Log, error) { return apart.ParseLog(text, time.UTC), nil }
+		log := func(context.Context, *model.Node) (*splitbrain.Log, error) {
+			return splitbrain.ParseLog(text, time.UTC), nil
+		}
 		driver, _ := simulated(t, model.FlavourMariaDB)
 		w := watch(t, Options{Seeds: []string{"127.0.0.1:1"}, Driver: driver, Log: log})
 		w.within(5, "the name", func(s *model.Snapshot) bool { return s.Nodes[0].Name == "db7" })
@@ -43,18 +45,18 @@ func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
 		}
 		return text.String() + "======================\n"
 	}
-	donor := apart.ParseLog(view(30, 0, 2)+view(31, 0, 3), time.UTC)
+	donor := splitbrain.ParseLog(view(30, 0, 2)+view(31, 0, 3), time.UTC)
 	for sampled, diverged := range map[time.Duration]bool{-time.Minute: false, time.Minute: true} {
-		joiner := apart.ParseLog(at+"SST received: "+history+":30\n"+view(30, 1, 2), time.UTC)
+		joiner := splitbrain.ParseLog(at+"SST received: "+history+":30\n"+view(30, 1, 2), time.UTC)
 		n := &model.Node{Link: model.LinkDown, Sample: &model.Sample{At: joiner.Copied.Add(sampled)}}
 		n.Sample.Status = model.Status{ClusterStateUUID: history, LastCommitted: model.N(38)}
-		read := func(context.Context, *model.Node) (*apart.Log, error) { return joiner, nil }
+		read := func(context.Context, *model.Node) (*splitbrain.Log, error) { return joiner, nil }
 		r := logReader{read: read}
 		var got logResult
 		if err := r.fetch(t.Context(), n, &got); err != nil {
 			t.Fatal(err)
 		}
-		if fork := apart.Compare(got.log, donor); (fork != nil) != diverged {
+		if fork := splitbrain.Compare(got.log, donor); (fork != nil) != diverged {
 			t.Errorf("sampled %v after the SST: %+v", sampled, fork)
 		}
 	}

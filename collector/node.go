@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -149,7 +149,7 @@ type usageParts struct{ status, tables *model.Usage }
 func (n *node) recordUsage(status, tables *model.Usage) {
 	if status != nil || tables != nil {
 		n.usage = usageParts{cmp.Or(status, n.usage.status), cmp.Or(tables, n.usage.tables)}
-		n.slow.Usage = ask.CompleteUsage(n.usage.status, n.usage.tables)
+		n.slow.Usage = db.CompleteUsage(n.usage.status, n.usage.tables)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -7,18 +7,18 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestTheCauseFollowsEachAttemptWhileANodeStaysDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var lastError atomic.Pointer[string]
-		log := func(context.Context, *model.Node) (*apart.Log, error) {
+		log := func(context.Context, *model.Node) (*splitbrain.Log, error) {
 			h := &errorlog.Host{Gone: true}
 			h.AddLog("2026-11-23  9:00:01 0 [ERROR] "+*lastError.Load()+"\n2026-11-23  9:00:01 0 [ERROR] Aborting\n", time.UTC)
-			return &apart.Log{Host: h}, nil
+			return &splitbrain.Log{Host: h}, nil
 		}
 		lastError.Store(new("unknown variable 'x=1'"))
 		driver, _ := simulated(t, model.FlavourMariaDB)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -41,21 +41,21 @@ func (p *poller) withPatience(ctx context.Context, server string) (_ context.Con
 
 // readBeside reports the threads of a server, and extends the limit, for as long as it is seen to work on our status.
 func (p *poller) readBeside(ctx context.Context, server string, limit *time.Timer) {
-	s, err := ask.Dial(ctx, p.config, p.address, model.Num{})
+	s, err := db.Dial(ctx, p.config, p.address, model.Num{})
 	if err != nil {
 		return
 	}
 	defer s.Close()
 	isStatus := func(t model.Process) bool {
-		return strings.HasPrefix(t.Query, "SHOW GLOBAL STATUS") && slices.Contains(ask.Own.List(server), t.ID)
+		return strings.HasPrefix(t.Query, "SHOW GLOBAL STATUS") && slices.Contains(db.Own.List(server), t.ID)
 	}
 	for s.Server.UUID == server {
 		sample := &model.Sample{Server: s.Server, At: time.Now()}
-		err := s.Ask(ctx, ask.Processes, sample, ask.ShowRows, ask.Own.List(server)...)
+		err := s.Ask(ctx, db.Processes, sample, db.ShowRows, db.Own.List(server)...)
 		if err != nil || !slices.ContainsFunc(sample.Processes.Rows, isStatus) {
 			return
 		}
-		sample.Processes.Own = ask.Own.List(server)
+		sample.Processes.Own = db.Own.List(server)
 		limit.Reset(pollTimeout)
 		const reason = "it answers, but its SHOW STATUS does not return"
 		failure := &model.Failure{

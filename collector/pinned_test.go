@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -50,8 +50,8 @@ func TestTheServerComparesNoMoreThreadsThanTheListIsLong(t *testing.T) {
 }
 
 func TestEveryProcessListCanPutThreadsFirst(t *testing.T) {
-	for i := range ask.Processes.Forms {
-		sql := ask.Processes.Forms[i].Bounded(203, 8, 5)
+	for i := range db.Processes.Forms {
+		sql := db.Processes.Forms[i].Bounded(203, 8, 5)
 		if !strings.Contains(sql, "ORDER BY CASE WHEN ID IN (8,5) THEN -1 WHEN USER = ") || !strings.HasSuffix(sql, "LIMIT 203") {
 			t.Error(sql)
 		}

@@ -7,10 +7,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/pool"
-	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/model"
 )
 
 // pollTimeout bounds the status of a connected server, besides the poller's leeway.
@@ -71,11 +72,11 @@ type result struct {
 // run polls whenever it is woken, until the context ends.
 func (p *poller) run(ctx context.Context) {
 	var (
-		s     *ask.Session
+		s     *db.Session
 		wait  retries
 		retry time.Time
 		want  request
-		spare ask.SparePort
+		spare db.SparePort
 	)
 	defer func() { s.Close() }()
 	defer p.lister.close()
@@ -103,8 +104,8 @@ func (p *poller) run(ctx context.Context) {
 			p.lister.close()
 			s.Close()
 			s = nil
-			r.failure = ask.Failure(p.address, err, time.Now())
-			r.misnamed = ask.Misnamed(err)
+			r.failure = db.Failure(p.address, err, time.Now())
+			r.misnamed = db.Misnamed(err)
 			spare.Use = r.failure.Kind == model.FailFull && !spare.Use
 			pause := wait.next(r.failure.Kind)
 			if p.lead.Load() {
@@ -134,7 +135,7 @@ func (p *poller) sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // poll takes one sample, connecting first if need be.
-func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort, patience time.Duration, want request) (*model.Sample, error) {
+func (p *poller) poll(ctx context.Context, s **db.Session, spare *db.SparePort, patience time.Duration, want request) (*model.Sample, error) {
 	if *s == nil {
 		connected, err := p.connect(ctx, spare, patience+p.extraTime())
 		if err != nil {
@@ -152,7 +153,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 	return sample, nil
 }
 
-func (p *poller) readStatus(ctx context.Context, s *ask.Session, needed model.Subject) (*model.Sample, error) {
+func (p *poller) readStatus(ctx context.Context, s *db.Session, needed model.Subject) (*model.Sample, error) {
 	ctx, done := p.withPatience(ctx, s.Server.UUID)
 	defer done()
 	sample := &model.Sample{Server: s.Server}
@@ -163,7 +164,7 @@ func (p *poller) readStatus(ctx context.Context, s *ask.Session, needed model.Su
 	p.answered.Store(new(sample.At))
 	p.delay.Store(int64(p.pool.Delay()))
 	p.leeway.Store(int64(leewayAfter(sample, time.Duration(p.leeway.Load()))))
-	ask.CompleteIdentity(sample)
+	db.CompleteIdentity(sample)
 	s.Server = sample.Server
 	return sample, nil
 }
@@ -184,18 +185,18 @@ func leewayAfter(s *model.Sample, before time.Duration) time.Duration {
 
 // connect opens the session of the status. That of the process list shares its connection while both are quick.
 func (p *poller) connect(
-	ctx context.Context, spare *ask.SparePort, patience time.Duration,
-) (*ask.Session, error) {
+	ctx context.Context, spare *db.SparePort, patience time.Duration,
+) (*db.Session, error) {
 	cfg, err := p.config(spare.Address(p.address))
 	if err != nil {
 		return nil, err
 	}
 	pool.ForSampling(cfg)
 	p.pool, p.lister.failures = pool.Of(cfg), p.failures
-	p.lister.open = func(ctx context.Context) (*ask.Session, error) { return ask.Open(ctx, cfg) }
+	p.lister.open = func(ctx context.Context) (*db.Session, error) { return db.Open(ctx, cfg) }
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	if err != nil {
 		return nil, spare.Explain(p.address, err)
 	}

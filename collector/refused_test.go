@@ -10,9 +10,10 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/model"
 )
 
 type recordingConn struct {
@@ -26,12 +27,12 @@ func (o *recordingConn) QueryContext(ctx context.Context, sql string, args []dri
 }
 
 // wrongReleaseSession connects to a simulated MariaDB 10.11 but treats it as 11.3, which has SENT_ROWS.
-func wrongReleaseSession(t *testing.T) (*ask.Session, *recordingConn) {
+func wrongReleaseSession(t *testing.T) (*db.Session, *recordingConn) {
 	t.Helper()
 	driver, address := simulated(t, model.FlavourMariaDB)
 	cfg, err := driver(address)
 	must(t, err)
-	s, err := ask.Open(t.Context(), cfg)
+	s, err := db.Open(t.Context(), cfg)
 	must(t, err)
 	t.Cleanup(s.Close)
 	o := &recordingConn{Conn: s.Wire.Conn}
@@ -44,7 +45,7 @@ func TestAServerThatLacksAColumnIsAskedInTheNextForm(t *testing.T) {
 		s, o := wrongReleaseSession(t)
 		for range 3 {
 			var sample model.Sample
-			must(t, s.Ask(t.Context(), ask.Processes, &sample, 100))
+			must(t, s.Ask(t.Context(), db.Processes, &sample, 100))
 			if len(sample.Processes.Rows) == 0 {
 				t.Error("no threads")
 			}
@@ -62,8 +63,8 @@ func TestAServerThatLacksAColumnIsAskedInTheNextForm(t *testing.T) {
 func TestAFormThatIsRefusedForAnotherReasonIsNotReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, o := wrongReleaseSession(t)
-		st := &ask.Statement{Name: "broken", Forms: []ask.Form{{SQL: "SELECT FROM WHERE"}, {SQL: "SELECT 1"}}, Start: func(*model.Sample) {}}
-		if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !ask.IsServerError(err, 1064) || len(o.asked) != 1 {
+		st := &db.Statement{Name: "broken", Forms: []db.Form{{SQL: "SELECT FROM WHERE"}, {SQL: "SELECT 1"}}, Start: func(*model.Sample) {}}
+		if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !db.IsServerError(err, 1064) || len(o.asked) != 1 {
 			t.Errorf("%v after asking %q", err, o.asked)
 		}
 	})
@@ -73,12 +74,12 @@ func TestAFormThatIsRefusedForAnotherReasonIsNotReplaced(t *testing.T) {
 func TestAStatementThatNoFormAnswersIsTriedAnew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, o := wrongReleaseSession(t)
-		st := &ask.Statement{
-			Name: "absent", Forms: []ask.Form{{SQL: "SELECT A FROM mysql.absent"}, {SQL: "SELECT B FROM mysql.absent"}},
+		st := &db.Statement{
+			Name: "absent", Forms: []db.Form{{SQL: "SELECT A FROM mysql.absent"}, {SQL: "SELECT B FROM mysql.absent"}},
 			Start: func(*model.Sample) { t.Error("an answer") },
 		}
 		for range 2 {
-			if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !ask.IsServerError(err, ask.NoSuchObject...) || ask.Broken(err) {
+			if err := s.Ask(t.Context(), st, &model.Sample{}, 0); !db.IsServerError(err, db.NoSuchObject...) || db.Broken(err) {
 				t.Error(err)
 			}
 		}

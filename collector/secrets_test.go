@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // rowWith returns a row with the statement in every column that holds SQL.
-func rowWith(columns []string, statement string) ask.Row {
-	row := make(ask.Row, len(columns))
+func rowWith(columns []string, statement string) db.Row {
+	row := make(db.Row, len(columns))
 	for i, name := range columns {
 		row[i] = driver.Value([]byte("1"))
 		switch strings.ToUpper(name) {
@@ -30,7 +30,7 @@ func TestNoSecretOfAStatementReachesASampleOrAnInspection(t *testing.T) {
 		"CREATE USER app IDENTIFIED BY 'hunter2'", "SET PASSWORD FOR app = PASSWORD('hunter2')",
 		"ALTER USER app\nIDENTIFIED\n/* new */ BY 'hunter2'", "SELECT * FROM users WHERE password = 'hunter2' AND id = 3",
 	} {
-		for _, st := range []*ask.Statement{ask.Processes, ask.ShowProcesses, ask.Digests} {
+		for _, st := range []*db.Statement{db.Processes, db.ShowProcesses, db.Digests} {
 			for i := range st.Forms {
 				s := &model.Sample{}
 				st.Start(s)
@@ -67,7 +67,7 @@ func expectRedacted(t *testing.T, what string, v any) {
 	}
 	if text := string(out); strings.Contains(text, "hunter2") {
 		t.Errorf("%s has the secret: %s", what, text)
-	} else if !strings.Contains(text, "********") && what != ask.Digests.Name {
+	} else if !strings.Contains(text, "********") && what != db.Digests.Name {
 		t.Errorf("%s has no statement: %s", what, text)
 	}
 }
@@ -87,10 +87,10 @@ func TestUserLocksAreNotShownAsSchemas(t *testing.T) {
 		{"TABLE", "shop.orders", "shop.orders"},
 		{"Schema metadata lock", "shop", "shop"},
 	} {
-		if got := ask.LockedObject(c[0], c[1]); got != c[2] {
+		if got := db.LockedObject(c[0], c[1]); got != c[2] {
 			t.Errorf("%s %s is called %s", c[0], c[1], got)
 		}
-		if shown := sqltext.MaskLiterals(ask.LockedObject(c[0], c[1])); strings.HasPrefix(strings.ToLower(c[0]), "user") && shown != "GET_LOCK(?)" {
+		if shown := sqltext.MaskLiterals(db.LockedObject(c[0], c[1])); strings.HasPrefix(strings.ToLower(c[0]), "user") && shown != "GET_LOCK(?)" {
 			t.Errorf("in private it is called %s", shown)
 		}
 	}

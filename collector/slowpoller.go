@@ -7,9 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/model"
 )
 
 // slowTimeout bounds one slow statement; the connection is closed after idleTimeout without use.
@@ -28,7 +29,7 @@ const causalPause = 30 * time.Second
 
 // lane is the statements that share a connection.
 type lane struct {
-	statements []*ask.Statement
+	statements []*db.Statement
 	timeout    time.Duration // of one
 	// refusedFor is how long a refused login stands for all subjects. A login for each would itself look like clients
 	// that cannot get in.
@@ -39,13 +40,13 @@ type lane struct {
 
 // A causal read hangs on a node that is paused, just when its locks must be read.
 var (
-	slowLane   = lane{statements: ask.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
+	slowLane   = lane{statements: db.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
 	causalLane = lane{
-		statements: []*ask.Statement{ask.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute, optional: true,
+		statements: []*db.Statement{db.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute, optional: true,
 	}
-	osThreadsLane = lane{statements: []*ask.Statement{ask.OSThreads}, timeout: slowTimeout, refusedFor: time.Minute}
+	osThreadsLane = lane{statements: []*db.Statement{db.OSThreads}, timeout: slowTimeout, refusedFor: time.Minute}
 	profileLane   = lane{
-		statements: []*ask.Statement{ask.Profile}, timeout: slowTimeout, refusedFor: time.Minute, continuous: true,
+		statements: []*db.Statement{db.Profile}, timeout: slowTimeout, refusedFor: time.Minute, continuous: true,
 		optional: true,
 	}
 )
@@ -83,9 +84,9 @@ type slowResult struct {
 // run reads what is due whenever it is woken, until the context ends.
 func (p *slowPoller) run(ctx context.Context) {
 	var (
-		s    *ask.Session
+		s    *db.Session
 		wait retries
-		read = make(map[model.Subject]ask.LastRead, len(p.statements))
+		read = make(map[model.Subject]db.LastRead, len(p.statements))
 		used = time.Now()
 	)
 	defer func() { s.Close() }()
@@ -116,7 +117,7 @@ func (p *slowPoller) run(ctx context.Context) {
 			var ok bool
 			if p.failures.try(st.Name, func() { slow, ok = p.read(ctx, &s, st, &wait, sample) }) != nil {
 				s.Close() // it may be in the middle of an answer
-				s, read[st.Subject] = nil, ask.LastRead{At: now.Add(retryAfterPanic)}
+				s, read[st.Subject] = nil, db.LastRead{At: now.Add(retryAfterPanic)}
 			}
 			if !ok {
 				p.giveWay(read, st, now)
@@ -129,28 +130,28 @@ func (p *slowPoller) run(ctx context.Context) {
 }
 
 // lastRead describes a reading that has just ended.
-func lastRead(st *ask.Statement, slow *model.Slow, began time.Time, connected bool) ask.LastRead {
-	last := ask.LastRead{At: began, Took: time.Since(began)}
+func lastRead(st *db.Statement, slow *model.Slow, began time.Time, connected bool) db.LastRead {
+	last := db.LastRead{At: began, Took: time.Since(began)}
 	// Without a connection, it is due again as soon as there is one.
 	last.Volatile = !connected || (st.Cadence.Volatile != nil && st.Cadence.Volatile(slow))
-	if connected && st == ask.Tallies && slow.Tallies.Span == 0 {
+	if connected && st == db.Tallies && slow.Tallies.Span == 0 {
 		last.Took = 0 // the first reading tells nothing by itself, so its cost must not put off the second
 	}
 	return last
 }
 
 // giveWay lets the other statements go first after one has timed out. They would otherwise never be read.
-func (p *slowPoller) giveWay(read map[model.Subject]ask.LastRead, st *ask.Statement, began time.Time) {
+func (p *slowPoller) giveWay(read map[model.Subject]db.LastRead, st *db.Statement, began time.Time) {
 	if time.Since(began) >= p.timeout && len(p.statements) > 1 {
-		read[st.Subject] = ask.LastRead{At: time.Now(), Volatile: true}
+		read[st.Subject] = db.LastRead{At: time.Now(), Volatile: true}
 	}
 }
 
 // takeRefresh makes subjects due. A refresh is sent before the sample that caused it.
-func (p *slowPoller) takeRefresh(read map[model.Subject]ask.LastRead) {
+func (p *slowPoller) takeRefresh(read map[model.Subject]db.LastRead) {
 	select {
 	case subjects := <-p.refresh:
-		maps.DeleteFunc(read, func(s model.Subject, _ ask.LastRead) bool { return subjects&s != 0 })
+		maps.DeleteFunc(read, func(s model.Subject, _ db.LastRead) bool { return subjects&s != 0 })
 	default:
 	}
 }
@@ -169,7 +170,7 @@ func (p *slowPoller) repeat(sample *model.Sample, last *model.Reading) {
 // read reads one subject and sends the result. If ok is false, the connection was lost or reached another server, and
 // the remaining subjects wait for the next sample.
 func (p *slowPoller) read(
-	ctx context.Context, s **ask.Session, st *ask.Statement, wait *retries, of *model.Sample,
+	ctx context.Context, s **db.Session, st *db.Statement, wait *retries, of *model.Sample,
 ) (slow *model.Slow, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, p.timeout+time.Duration(p.delay.Load()))
 	defer cancel()
@@ -184,17 +185,17 @@ func (p *slowPoller) read(
 		case <-ctx.Done():
 		}
 	}
-	if ask.Broken(err) {
+	if db.Broken(err) {
 		(*s).Close()
 		*s = nil
 		select {
-		case <-time.After(wait.next(ask.KindOf(err))):
+		case <-time.After(wait.next(db.KindOf(err))):
 		case <-ctx.Done():
 		}
 		return nil, false
 	}
 	wait.reset()
-	ask.FinishReading(&r.sample, st, begin, err)
+	db.FinishReading(&r.sample, st, begin, err)
 	if st.Cadence.Continues {
 		p.kept.CopySubject(st.Subject, &r.sample.Slow)
 	}
@@ -210,7 +211,7 @@ func (p *slowPoller) read(
 
 // readFailed adds the failed statements to broken links. It gives up after a few attempts: a relay log event may be too
 // large for the connection, and that must not block the reading.
-func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []model.Source) {
+func (p *slowPoller) readFailed(ctx context.Context, s **db.Session, links []model.Source) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	before := p.failed
@@ -225,7 +226,7 @@ func (p *slowPoller) readFailed(ctx context.Context, s **ask.Session, links []mo
 		if f.statements == nil && f.attempts < maxRelayLogAttempts && *s != nil {
 			var err error
 			f.attempts++
-			if f.statements, err = (*s).FailedStatements(ctx, l); ask.Broken(err) {
+			if f.statements, err = (*s).FailedStatements(ctx, l); db.Broken(err) {
 				(*s).Close()
 				*s = nil
 			}
@@ -245,7 +246,7 @@ const maxRelayLogAttempts = 3
 // errOtherServer indicates an address that alternates between servers.
 var errOtherServer = errors.New("a different server answers at this address")
 
-func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Statement, sample, of *model.Sample) error {
+func (p *slowPoller) query(ctx context.Context, s **db.Session, st *db.Statement, sample, of *model.Sample) error {
 	if *s != nil && of != nil && (*s).Server.UUID != of.Server.UUID { // it may be of a server that has been replaced
 		(*s).Close()
 		*s = nil
@@ -267,7 +268,7 @@ func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Stateme
 	return (*s).AskAll(ctx, st, sample, st.Cadence.Rows)
 }
 
-func (p *slowPoller) connect(ctx context.Context) (*ask.Session, error) {
+func (p *slowPoller) connect(ctx context.Context) (*db.Session, error) {
 	if time.Since(p.refused) < p.refusedFor {
 		return nil, p.refusal
 	}
@@ -275,8 +276,8 @@ func (p *slowPoller) connect(ctx context.Context) (*ask.Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := ask.Open(ctx, cfg)
-	if err != nil && !ask.Broken(err) {
+	s, err := db.Open(ctx, cfg)
+	if err != nil && !db.Broken(err) {
 		p.refusal, p.refused = err, time.Now()
 	}
 	return s, err

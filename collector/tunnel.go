@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +24,7 @@ func blameTunnel(s *model.Snapshot, broken error) {
 	}
 	for _, n := range s.Nodes {
 		if n.Failure == nil || n.Failure.Kind != model.FailNotAccepted {
-			n.Link, n.Rates, n.Failure = model.LinkDown, model.Rates{}, ask.Failure(n.Address, broken, n.Since)
+			n.Link, n.Rates, n.Failure = model.LinkDown, model.Rates{}, db.Failure(n.Address, broken, n.Since)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/history"
+	"github.com/galeratop/galeratop/collector/prometheus"
 )
 
 // checkCluster validates what the schema's types cannot.
@@ -30,7 +30,7 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 		return err
 	}
 	if c.HistoryURL != nil {
-		if _, err := history.New(*c.HistoryURL); err != nil {
+		if _, err := prometheus.New(*c.HistoryURL); err != nil {
 			return &Error{Where: where("history_url"), What: err.Error()}
 		}
 	}

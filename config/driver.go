@@ -5,8 +5,9 @@ import (
 	"context"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db/pool"
 )
 
 // maxPacket bounds what the driver sends. Setting it saves a query for max_allowed_packet on connect.

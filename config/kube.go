@@ -7,7 +7,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/around/kube"
+	"github.com/galeratop/galeratop/collector/kube"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )

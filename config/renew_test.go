@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/pool"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/model"
 )
 

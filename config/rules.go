@@ -11,11 +11,11 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/headroom"
-	"github.com/galeratop/galeratop/report"
 )
 
 // ruleLimit is one entry of [clusters.NAME.rules].

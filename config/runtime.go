@@ -7,9 +7,9 @@ import (
 	"net"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/host/container"
-	"github.com/galeratop/galeratop/internal/around/remote"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/collector/tunnel"
 )
 
 // readSSH takes what is meant for ssh out of the hosts of the command line.

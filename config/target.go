@@ -11,14 +11,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/history"
-	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/around/kube"
-	"github.com/galeratop/galeratop/internal/around/remote"
-	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/kube"
+	"github.com/galeratop/galeratop/collector/prometheus"
+	"github.com/galeratop/galeratop/collector/remote"
+	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -75,7 +75,7 @@ type Target struct {
 	// Recording is the file that galeratop record writes for the cluster, or "".
 	Recording string
 	// History provides the last day's metrics; it may be nil.
-	History *history.Server `json:"-"`
+	History *prometheus.Server `json:"-"`
 
 	BackupDir    string        `json:",omitempty"` // on the nodes' hosts, or ""
 	BackupStamp  string        `json:",omitempty"` // a file that a backup job touches, or ""
@@ -333,7 +333,7 @@ func (r *resolver) fill() {
 	t.Service = r.cluster.Service.words()
 	t.Recording = r.env.expand(deref(r.cluster.Recording), filepath.Dir(r.doc.path))
 	if address := r.cluster.HistoryURL; address != nil {
-		t.History, _ = history.New(*address) // already validated
+		t.History, _ = prometheus.New(*address) // already validated
 	}
 	t.BackupStamp = deref(r.cluster.BackupStamp)
 	t.BackupDir, t.BackupMaxAge = deref(r.cluster.BackupDir), parseAge(deref(r.cluster.BackupMaxAge))

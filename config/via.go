@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/tunnel"
 )
 
 // readVia sets the target's bastion, if there is one.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"

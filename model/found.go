@@ -2,7 +2,7 @@ package model
 
 import "time"
 
-// This file has what the checks of internal/source find. The diagnosis puts it into words.
+// This file has what the checks of collector/source find. The diagnosis puts it into words.
 
 // Checks is part of the released type of collector.Options.FollowUps.
 type Checks uint8

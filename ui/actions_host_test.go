@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -33,11 +34,11 @@ func stoppedDB2() *world {
 }
 
 // hostReading returns a node's host reading at the second tick.
-func hostReading(w *world, id string, runs bool) *actions.Reading {
+func hostReading(w *world, id string, runs bool) *inventory.Reading {
 	w.tick = 1
 	s := w.Next()
 	n := s.Node(id)
-	r := &actions.Reading{
+	r := &inventory.Reading{
 		Node: id, At: s.At, Flavour: model.FlavourMariaDB, Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Unit: "mariadb"},
 		State: &host.State{
 			DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
@@ -58,9 +59,9 @@ func hostReading(w *world, id string, runs bool) *actions.Reading {
 // withHosts runs a test on a console with host access and db2 selected.
 func withHosts(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
 	t.Helper()
-	r := &fakeRunner{hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
+	r := &fakeRunner{hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
 	r.order = func(node string, all bool) (actions.HostOrder, error) {
-		o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*actions.Reading{hostReading(stoppedDB2(), node, node != "db2")}}
+		o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*inventory.Reading{hostReading(stoppedDB2(), node, node != "db2")}}
 		for _, other := range []string{"db1", "db2", "db3"} {
 			if all && other != node {
 				o.Readings = append(o.Readings, hostReading(stoppedDB2(), other, other != "db2"))
@@ -132,14 +133,14 @@ func TestAPlanOnAHostIsShownOnceTheHostWasRead(t *testing.T) {
 func TestHostsThatCannotBeReadSayWhy(t *testing.T) {
 	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		r.order = func(node string, _ bool) (actions.HostOrder, error) {
-			o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*actions.Reading{hostReading(stoppedDB2(), node, false)}}
+			o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*inventory.Reading{hostReading(stoppedDB2(), node, false)}}
 			o.Readings[0].Err = errors.New("ssh to db2: permission denied (publickey)")
 			return o, nil
 		}
 		s.Press("a", "starts the service").Has("Refused now", "ssh to db2: permission")
 	})
 	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
-		r.hosts = actions.Hosts{}
+		r.hosts = inventory.Hosts{}
 		s.Press("a", "starts the service").Has("no host access", "host_command in config.toml").Press("Enter")
 		s.Has("── Refused", "host_command")
 		if r.asked > 0 {

@@ -6,7 +6,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -120,10 +121,10 @@ func TestUnreadSettingsAreShownAsUnknown(t *testing.T) {
 // cannot be read.
 type fakeFiles struct{}
 
-func (fakeFiles) Files(_ context.Context, nodes []*model.Node) []actions.NodeOptions {
-	out := make([]actions.NodeOptions, len(nodes))
+func (fakeFiles) Files(_ context.Context, nodes []*model.Node) []inventory.NodeOptions {
+	out := make([]inventory.NodeOptions, len(nodes))
 	for i, n := range nodes {
-		out[i] = actions.NodeOptions{Node: n.ID, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: map[string]string{
+		out[i] = inventory.NodeOptions{Node: n.ID, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: map[string]string{
 			"max_connections": "4000", "binlog_format": "ROW", "wsrep_node_name": n.Name, "datadir": "/var/lib/mysql",
 			"wsrep_provider_options": "gcs.fc_limit=16",
 		}}}}
@@ -148,14 +149,14 @@ func TestOptionFilesAreComparedWithWhatRuns(t *testing.T) {
 // dangerousFiles are option files with a dangerous setting that is not in effect yet.
 type dangerousFiles struct{}
 
-func (dangerousFiles) Files(_ context.Context, nodes []*model.Node) []actions.NodeOptions {
-	out := make([]actions.NodeOptions, len(nodes))
+func (dangerousFiles) Files(_ context.Context, nodes []*model.Node) []inventory.NodeOptions {
+	out := make([]inventory.NodeOptions, len(nodes))
 	for i, n := range nodes {
 		values := map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "init_connect": "SET @shop = 'secret'"}
 		if n.Name == "db2" {
 			values["wsrep_cluster_address"] = "gcomm://"
 		}
-		out[i] = actions.NodeOptions{Node: n.ID, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: values}}}
+		out[i] = inventory.NodeOptions{Node: n.ID, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: values}}}
 	}
 	return out
 }

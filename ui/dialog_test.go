@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -29,12 +30,12 @@ type fakeRunner struct {
 	logged     []string
 	unwritable error
 	// order fakes reading the hosts; asked counts the calls.
-	hosts actions.Hosts
+	hosts inventory.Hosts
 	order func(node string, all bool) (actions.HostOrder, error)
 	asked int
 }
 
-func (r *fakeRunner) Hosts() *actions.Hosts { return &r.hosts }
+func (r *fakeRunner) Hosts() *inventory.Hosts { return &r.hosts }
 
 func (r *fakeRunner) Order(_ context.Context, node string, all bool) (actions.HostOrder, error) {
 	r.mu.Lock()

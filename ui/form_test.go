@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/terminal/form"
@@ -69,7 +70,7 @@ func onSmallScreen(t *testing.T, scenario string) (*labScreen, *demo.Cluster) {
 	t.Cleanup(func() { _ = sim.Close() })
 	transport := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
 	opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
-	hosts := actions.Hosts{Transport: transport, Name: sim.HostOf}
+	hosts := inventory.Hosts{Transport: transport, Name: sim.HostOf}
 	s := onScreen(t, 80, 24, t.TempDir()+"/audit.jsonl", sim.Addresses(), sim.Driver, hosts, opt)
 	time.Sleep(40 * time.Second)
 	return s, sim

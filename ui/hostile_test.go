@@ -18,12 +18,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
@@ -102,8 +103,8 @@ func (r spoiledSources) Explain(ctx context.Context, at string, s *model.Server,
 	return spoil(r.spoiler, x), err
 }
 
-func (spoiledSources) Hosts() *actions.Hosts {
-	return &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}
+func (spoiledSources) Hosts() *inventory.Hosts {
+	return &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}
 }
 
 func (r spoiledSources) Start(context.Context, *actions.Plan) console.Job {

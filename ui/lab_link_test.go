@@ -10,11 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/ui/console"
-
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
 // TestLinksOfMySQLServersAreMendedKeyByKey begins when a replica has stopped already, on a small terminal.
@@ -35,7 +34,7 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 	execOn(t, source, "INSERT INTO shop.t VALUES (1, 1)", "INSERT INTO shop.t VALUES (2, 1)")
 
 	s := onScreen(t, 80, 24, filepath.Join(t.TempDir(), "audit.jsonl"), []string{source.Address, heir.Address, replica.Address},
-		actiontest.LabUser("lab"), actions.Hosts{}, console.Options{Interval: time.Second})
+		actiontest.LabUser("lab"), inventory.Hosts{}, console.Options{Interval: time.Second})
 	s.shows("CRITICAL", replica.Address+" stopped replicating", "a row with that key").
 		Press(":", "skip-transaction "+replica.Address, "Enter")
 	s.shows("Skip the transaction", "Type "+replica.Address+" and Enter")
@@ -94,7 +93,7 @@ func TestTheLinkOfADeadMemberIsTakenOverKeyByKey(t *testing.T) {
 	c.Node(2).Crash()
 	actiontest.Must(t, c.Node(3).WaitStatus(ctx, "wsrep_cluster_size", "2"))
 
-	s := onScreen(t, 120, 40, filepath.Join(t.TempDir(), "audit.jsonl"), []string{c.Node(1).Address}, actiontest.LabUser("lab"), actions.Hosts{}, console.Options{Interval: time.Second})
+	s := onScreen(t, 120, 40, filepath.Join(t.TempDir(), "audit.jsonl"), []string{c.Node(1).Address}, actiontest.LabUser("lab"), inventory.Hosts{}, console.Options{Interval: time.Second})
 	s.shows("▶ db3").Press(":", "take-over-replication db3", "Enter").shows("Type db3 and Enter").Press("db3", "Enter").shows("Finished  2 done")
 	stop()
 	writer.Wait()

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
@@ -20,7 +20,7 @@ func TestAConsoleThatComesLateShowsRealLogsAndWhatTheyTell(t *testing.T) {
 	}
 	time.Sleep(time.Second) // what was logged in the second of the console's start is not earlier
 	h := service.Of(c)
-	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
+	hosts := inventory.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 	opt := console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", ReadOnly: true, FollowLog: hosts.FollowLog}
 	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, opt)
 	s.Press("8").shows("log: db1: bootstrapped", "log: db2: shut down", "log: transfer db1 -> db2 sent")

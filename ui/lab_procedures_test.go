@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
@@ -18,7 +18,7 @@ import (
 func rescueConsole(t *testing.T, c *lab.Cluster, width, height int) *labScreen {
 	t.Helper()
 	h := service.Of(c)
-	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
+	hosts := inventory.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 	audit, opt := t.TempDir()+"/audit.jsonl", console.Options{Interval: 500 * time.Millisecond, Cluster: "lab"}
 	return onScreen(t, width, height, audit, c.Addresses(), actiontest.LabUser("ops"), hosts, opt).shows("3 of 3 nodes Synced")
 }
@@ -166,7 +166,7 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 		pids[n.Name] = n.PID()
 	}
 	h := service.Of(c)
-	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
+	hosts := inventory.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 	s := onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab", ShortWaits: true}).shows("3 of 3 nodes Synced")
 	s.Press(":", "rolling restart", "Enter").shows("3 servers", "one after the other", "Type galera_lab")
 	s.Press("lab", "Enter").shows(`"lab" is not "galera_lab`, "nothing was started")

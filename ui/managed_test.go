@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -17,8 +17,8 @@ import (
 func electionMove(m model.Manager, member string, records ...model.ManagerRecord) *steps.Move {
 	const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 	e := &recovery.Evidence{
-		Snapshot: &model.Snapshot{}, Readings: map[string]*actions.Reading{},
-		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
+		Snapshot: &model.Snapshot{}, Readings: map[string]*inventory.Reading{},
+		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 	}
 	for i, record := range records {
 		own, name := m, fmt.Sprint(member, i)
@@ -32,7 +32,7 @@ func electionMove(m model.Manager, member string, records ...model.ManagerRecord
 			state.Grastate.Value.UUID = record.History
 		}
 		e.Snapshot.Nodes = append(e.Snapshot.Nodes, &model.Node{ID: name, Name: name, Link: model.LinkDown, Expected: true, Manager: &own})
-		e.Readings[name] = &actions.Reading{Node: name, State: state}
+		e.Readings[name] = &inventory.Reading{Node: name, State: state}
 	}
 	return recovery.Next(e)
 }

@@ -13,10 +13,10 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
@@ -63,7 +63,7 @@ func onDemo(t *testing.T, scenario string, width, height int, output io.Writer) 
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sim.Close() })
-	hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	inspector := inspect.NewInspector(sim.Driver)
 	inspector.ExplainDriver = sim.ExplainDriver
 	opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Inspector: inspector, Output: output}

@@ -6,8 +6,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -22,10 +22,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
@@ -77,7 +77,7 @@ func playScenario(t *testing.T, name string, seed uint64) (all []*model.Snapshot
 			t.Fatal(err)
 		}
 		defer func() { _ = sim.Close() }()
-		hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+		hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		c := collector.New(collector.Options{Seeds: sim.Addresses(), Driver: sim.Driver, Log: hosts.Log, Resolve: demo.NoSuchHost})
 		go c.Run(ctx)
 		for s := range c.Snapshots() {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -86,7 +87,7 @@ type markedRunner struct{ *markerSource }
 
 func (markedRunner) Observe(*model.Snapshot) {}
 
-func (markedRunner) Hosts() *actions.Hosts { return &actions.Hosts{} }
+func (markedRunner) Hosts() *inventory.Hosts { return &inventory.Hosts{} }
 
 func (markedRunner) Order(context.Context, string, bool) (actions.HostOrder, error) {
 	return actions.HostOrder{}, nil

@@ -5,9 +5,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
-	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/procedures"
@@ -82,7 +83,7 @@ func (g *fakeGuide) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	return g.run, nil
 }
 
-func (g *fakeGuide) Ended(m *steps.Move, r actions.Result, _ []*actions.Reading) {
+func (g *fakeGuide) Ended(m *steps.Move, r actions.Result, _ []*inventory.Reading) {
 	g.record("ended %s: %s", m.Title, r.Stage)
 	g.set(g.then)
 }
@@ -97,7 +98,7 @@ type fakeGuided struct{ fakeJob }
 
 func (*fakeGuided) Result() actions.Result { return actions.Result{Stage: actions.Done} }
 
-func (*fakeGuided) Readings() []*actions.Reading { return nil }
+func (*fakeGuided) Readings() []*inventory.Reading { return nil }
 
 // crashed returns the evidence for three crashed nodes.
 func crashed() []model.Evidence {

@@ -12,12 +12,12 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

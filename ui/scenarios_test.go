@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -22,7 +22,7 @@ func task(t *testing.T, scenario string, width, height int, do func(*labScreen, 
 		}
 		t.Cleanup(func() { _ = sim.Close() })
 		opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
-		do(onScreen(t, width, height, t.TempDir()+"/audit.jsonl", sim.Addresses()[:1], sim.Driver, actions.Hosts{}, opt), sim)
+		do(onScreen(t, width, height, t.TempDir()+"/audit.jsonl", sim.Addresses()[:1], sim.Driver, inventory.Hosts{}, opt), sim)
 	})
 }
 

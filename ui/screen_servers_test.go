@@ -19,9 +19,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -52,24 +53,24 @@ func labConsole(t *testing.T, c *lab.Cluster) *labScreen {
 // collector and the real runner.
 func onServers(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), opt console.Options) *labScreen {
 	t.Helper()
-	return onHosts(t, seeds, driver, actions.Hosts{}, opt)
+	return onHosts(t, seeds, driver, inventory.Hosts{}, opt)
 }
 
 // onHosts is onServers with host access.
-func onHosts(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
+func onHosts(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), hosts inventory.Hosts, opt console.Options) *labScreen {
 	t.Helper()
 	return onHostsAgain(t, filepath.Join(t.TempDir(), "audit.jsonl"), seeds, driver, hosts, opt)
 }
 
 // onHostsAgain is onHosts with an audit log that another console may have written.
-func onHostsAgain(t *testing.T, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts, opt console.Options) *labScreen {
+func onHostsAgain(t *testing.T, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts inventory.Hosts, opt console.Options) *labScreen {
 	t.Helper()
 	return onScreen(t, 160, 50, audit, seeds, driver, hosts, opt)
 }
 
 // onScreen is onHostsAgain on a terminal of some size. In a synctest bubble, opt.Output = io.Discard skips painting it.
 func onScreen(
-	t *testing.T, width, height int, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts actions.Hosts,
+	t *testing.T, width, height int, audit string, seeds []string, driver func(string) (*mysql.Config, error), hosts inventory.Hosts,
 	opt console.Options, balancers ...balancer.Client,
 ) *labScreen {
 	t.Helper()
@@ -78,7 +79,7 @@ func onScreen(
 
 // onCollector is onScreen with more options for the collector.
 func onCollector(
-	t *testing.T, width, height int, audit string, look collector.Options, hosts actions.Hosts, opt console.Options,
+	t *testing.T, width, height int, audit string, look collector.Options, hosts inventory.Hosts, opt console.Options,
 ) *labScreen {
 	t.Helper()
 	driver, balancers := look.Driver, look.Balancers
@@ -90,7 +91,7 @@ func onCollector(
 		output = s.frames.attach
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	book := apart.New("")
+	book := splitbrain.New("")
 	opt.ConfirmDelay = -1 // no confirm delay
 	look.Interval, look.Resolve, look.Apart = opt.Interval, demo.NoSuchHost, book
 	if hosts.Known() {

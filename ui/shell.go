@@ -12,11 +12,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
-	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/table"
@@ -39,7 +39,7 @@ func TestAnyCounterIsFoundAndPinned(t *testing.T) {
 		t.Cleanup(func() { _ = sim.Close() })
 		saved := make(chan map[string]table.Prefs, 1)
 		s := onServers(t, sim.Addresses(), sim.Driver, console.Options{
-			Interval: time.Second, Output: io.Discard, Counters: &counters.Reader{Driver: sim.Driver},
+			Interval: time.Second, Output: io.Discard, Counters: &db.CounterReader{Driver: sim.Driver},
 			SavePrefs: func(now func() map[string]table.Prefs) error { saved <- now(); return nil },
 		}).shows("3 of 3")
 		s.Press("2", "V").shows("Bytes_sent", "B/s").Press("/", "wsrep_incoming", "Enter").shows("wsrep_incoming_addresses", "127.0.0.1")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -39,7 +40,7 @@ func TestABadDeploymentIsMendedByKeyboard(t *testing.T) {
 		inspector.ExplainDriver = sim.ExplainDriver
 		opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard, Inspector: inspector, ShortWaits: true}
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-		s := onScreen(t, 80, 24, audit.Path, sim.Addresses()[:1], sim.Driver, actions.Hosts{}, opt, sim.Balancers()...)
+		s := onScreen(t, 80, 24, audit.Path, sim.Addresses()[:1], sim.Driver, inventory.Hosts{}, opt, sim.Balancers()...)
 		s.Press("5").showsWithin(time.Minute, "WARNING")
 		time.Sleep(5 * time.Second) // on synctest's clock
 		s.Press("e").shows("ADD INDEX").Press("F").shows("Type shop-prod").Press("shop-prod", "Enter")

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -30,7 +30,7 @@ type Survey struct {
 func Look(ctx context.Context, r *actions.Runner, hint sweep.Selector) *Survey {
 	var v Survey
 	var mutex sync.Mutex
-	v.Survey = sweep.Look(ctx, r, hint, func(ctx context.Context, s *ask.Session) error {
+	v.Survey = sweep.Look(ctx, r, hint, func(ctx context.Context, s *db.Session) error {
 		var one Survey
 		err := one.read(ctx, s, hint.User)
 		mutex.Lock()
@@ -41,16 +41,16 @@ func Look(ctx context.Context, r *actions.Runner, hint sweep.Selector) *Survey {
 	return &v
 }
 
-func (v *Survey) read(ctx context.Context, s *ask.Session, user string) (err error) {
+func (v *Survey) read(ctx context.Context, s *db.Session, user string) (err error) {
 	if v.globalLimit, err = readGlobalLimit(ctx, s); err != nil {
 		return err
 	}
-	if v.Accounts, err = readAccounts(ctx, s, user); ask.Broken(err) { // without them, a limit is refused
+	if v.Accounts, err = readAccounts(ctx, s, user); db.Broken(err) { // without them, a limit is refused
 		return err
 	}
 	const sql = "SELECT DISTINCT DEFINER FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER'"
-	err = s.Each(ctx, sql, 1, func(r ask.Row) { v.definers = append(v.definers, r.Text(0, 400)) })
-	if ask.Broken(err) {
+	err = s.Each(ctx, sql, 1, func(r db.Row) { v.definers = append(v.definers, r.Text(0, 400)) })
+	if db.Broken(err) {
 		return err
 	}
 	return nil
@@ -82,15 +82,15 @@ type Account struct {
 	Limit int64 // 0: none
 }
 
-func readAccounts(ctx context.Context, s *ask.Session, user string) (all []Account, err error) {
+func readAccounts(ctx context.Context, s *db.Session, user string) (all []Account, err error) {
 	sql := "SELECT Host, max_user_connections FROM mysql.user WHERE Host <> '' AND User = " + quote.Literal(user)
-	err = s.Each(ctx, sql, 2, func(r ask.Row) { all = append(all, Account{r.Text(0, 256), r.Num(1).V}) })
+	err = s.Each(ctx, sql, 2, func(r db.Row) { all = append(all, Account{r.Text(0, 256), r.Num(1).V}) })
 	return all, err
 }
 
 // readGlobalLimit returns the limit of the accounts that have none of their own, or 0. MariaDB's -1 lets nobody in.
-func readGlobalLimit(ctx context.Context, s *ask.Session) (limit int64, err error) {
-	err = s.Each(ctx, "SHOW GLOBAL VARIABLES LIKE 'max_user_connections'", 2, func(r ask.Row) { limit = r.Num(1).V })
+func readGlobalLimit(ctx context.Context, s *db.Session) (limit int64, err error) {
+	err = s.Each(ctx, "SHOW GLOBAL VARIABLES LIKE 'max_user_connections'", 2, func(r db.Row) { limit = r.Num(1).V })
 	return limit, err
 }
 

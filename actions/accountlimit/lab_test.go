@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -97,7 +97,7 @@ func standingOn(t *testing.T, c *actiontest.Console, dir string) []model.Account
 	if stored == nil {
 		return nil
 	}
-	server, err := ask.Dial(t.Context(), c.Options.Driver, c.Latest().Nodes[0].Address, model.Num{})
+	server, err := db.Dial(t.Context(), c.Options.Driver, c.Latest().Nodes[0].Address, model.Num{})
 	cluster.Must(t, err)
 	defer server.Close()
 	standing, err := stored.Standing(t.Context(), server)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -116,14 +116,14 @@ func ReadLimits(dir string, s *model.Snapshot, unfiled bool) (*StoredLimits, err
 
 // Standing returns the limits that a server may still have. A record of an earlier release belongs to the cluster on
 // which its account has exactly that limit.
-func (l *StoredLimits) Standing(ctx context.Context, s *ask.Session) (standing []model.AccountLimit, err error) {
+func (l *StoredLimits) Standing(ctx context.Context, s *db.Session) (standing []model.AccountLimit, err error) {
 	const settled = 10 * time.Minute // before that, its ALTER USER may still be on the way
 	for _, name := range slices.Sorted(maps.Keys(l.all)) {
 		for _, r := range l.all[name] {
 			accounts, err := readAccounts(ctx, s, r.User)
 			inForce, unfiled := slices.Contains(accounts, Account{r.Host, r.Limit}), r.Servers == nil
 			switch {
-			case ask.Broken(err):
+			case db.Broken(err):
 				return nil, err
 			case inForce && unfiled:
 				standing, l.adopted = append(standing, r.AccountLimit), append(l.adopted, r.AccountLimit)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -42,7 +42,7 @@ func Source(stateDir string, driver func(address string) (*mysql.Config, error))
 			isSource := func(n *model.Node) bool { return n.Up() && len(n.Links()) == 0 }
 			n := cmp.Or(lists.Find(members, (*model.Node).Synced), lists.Find(members, isSource),
 				lists.Find(j.Nodes, (*model.Node).Up))
-			session, err := ask.Dial(ctx, driver, n.Address, model.Num{})
+			session, err := db.Dial(ctx, driver, n.Address, model.Num{})
 			if err != nil {
 				return err
 			}

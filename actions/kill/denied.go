@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 )
@@ -27,5 +27,5 @@ func isOwn(n *model.Node, p *model.Process) bool { return p.User == n.Sample.Ser
 // maySpare reports whether MySQL keeps this account from killing the threads of system accounts.
 func maySpare(s *model.Sample) bool {
 	mySQL8 := s.Server.Flavour != model.FlavourMariaDB && s.Server.Release >= 80000
-	return mySQL8 && s.Slow.Grants != nil && !ask.Privileges(s.Slow.Grants.Global).Has("SYSTEM_USER")
+	return mySQL8 && s.Slow.Grants != nil && !db.Privileges(s.Slow.Grants.Global).Has("SYSTEM_USER")
 }

@@ -6,7 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,7 +20,7 @@ type Case struct {
 	before *model.Node
 	// declared holds the words typed to waive preconditions.
 	declared []string
-	readings []*actions.Reading // from the hosts of members that may be stopped
+	readings []*inventory.Reading // from the hosts of members that may be stopped
 	// final is set just before a statement is sent, when everything has been reread.
 	final      bool
 	members    *lastMembers // read only if final
@@ -42,7 +43,7 @@ func CaseOf(s *model.Snapshot, n *model.Node, declared []string) *Case {
 
 // logStart is where the binary logs of a MariaDB server begin.
 type logStart struct {
-	ask.LogStart
+	db.LogStart
 	err string // why it could not be read
 }
 
@@ -73,7 +74,7 @@ func readLogStart(ctx context.Context, r *actions.Run, c *Case) *logStart {
 
 // readLastMembers reads the membership table of the node's last Primary Component.
 func readLastMembers(ctx context.Context, r *actions.Run, n *model.Node) *lastMembers {
-	if !ask.HasMemberTable(&n.Sample.Server) {
+	if !db.HasMemberTable(&n.Sample.Server) {
 		return nil
 	}
 	l, err := r.Link(ctx, n)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -158,7 +158,7 @@ func withLost(out actions.Check, lost []string) actions.Check {
 
 // memberTable returns the last membership, freshly read or from the snapshot; nil if the server has no such table.
 func (c *Case) memberTable() *lastMembers {
-	if c.final || !ask.HasMemberTable(&c.node.Sample.Server) {
+	if c.final || !db.HasMemberTable(&c.node.Sample.Server) {
 		return c.members
 	}
 	switch m := c.node.Sample.Slow.Members; {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -26,8 +27,8 @@ func (row *nodeRow) concerns(n *model.Node, target string) bool {
 
 // addManager adds the precondition that no manager stands in the way, and returns how the node's own would react otherwise.
 func (c *rowCase) addManager(p *actions.Plan) (risks []string) {
-	reading := func(id string) *actions.Reading {
-		if i := slices.IndexFunc(c.readings, func(r *actions.Reading) bool { return r.Node == id }); i >= 0 {
+	reading := func(id string) *inventory.Reading {
+		if i := slices.IndexFunc(c.readings, func(r *inventory.Reading) bool { return r.Node == id }); i >= 0 {
 			return c.readings[i]
 		}
 		return nil
@@ -63,18 +64,18 @@ func (c *rowCase) reaction(m *model.Manager) (r playbook.Reaction) {
 const managerTimeout = 8 * time.Second
 
 // readManagers asks again before a server is stopped or made Primary: a snapshot may not know yet, or be half a minute behind.
-func readManagers(ctx context.Context, r *actions.Run, subject *nodeSubject) func(node string) *actions.Reading {
+func readManagers(ctx context.Context, r *actions.Run, subject *nodeSubject) func(node string) *inventory.Reading {
 	ctx, cancel := context.WithTimeout(ctx, managerTimeout)
 	defer cancel()
-	found := map[string]*actions.Reading{}
+	found := map[string]*inventory.Reading{}
 	var all safe.Group
 	for _, n := range r.Runner.Latest().Members().Nodes {
 		if subject.row.concerns(n, subject.node) && managedTasks[subject.row.id] != playbook.Look {
-			reading := &actions.Reading{Node: n.ID}
+			reading := &inventory.Reading{Node: n.ID}
 			found[n.ID] = reading
 			all.Go(func() { reading.Manager = r.Runner.Options.Hosts.ManagerOf(ctx, n) })
 		}
 	}
 	all.Wait()
-	return func(node string) *actions.Reading { return found[node] }
+	return func(node string) *inventory.Reading { return found[node] }
 }

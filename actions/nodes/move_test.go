@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/gtid"
@@ -135,7 +135,7 @@ func TestTheUndoOfAMoveLeadsBack(t *testing.T) {
 // MariaDB silently skips a gap, and a server restored from a backup has no binary log of the backup's contents.
 func TestALogThatBeginsLaterIsNoSource(t *testing.T) {
 	at := func(after, first string) *logStart {
-		return &logStart{LogStart: ask.LogStart{After: gtid.Parse(after), First: gtid.Parse(first)}}
+		return &logStart{LogStart: db.LogStart{After: gtid.Parse(after), First: gtid.Parse(first)}}
 	}
 	for name, c := range map[string]struct {
 		log       *logStart

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
@@ -39,7 +40,7 @@ func (row *nodeRow) appliesTo(n *model.Node) bool {
 
 // Plan returns the plan for an action on a node. value comes from ValueOf, or is "" if the action takes none. Recent
 // host readings can prove that unreachable members are stopped.
-func Plan(s *model.Snapshot, session actions.Session, node, id, value string, told ...*actions.Reading) *actions.Plan {
+func Plan(s *model.Snapshot, session actions.Session, node, id, value string, told ...*inventory.Reading) *actions.Plan {
 	row := rowOf(id)
 	if row == nil {
 		p := &actions.Plan{Action: id, Title: id, Session: session}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -125,9 +125,11 @@ func sharedHistory(c *Case) actions.Check {
 		return actions.Unproven(text, c.node.Name+" has no history (its state UUID is "+mine+")").RefusedAs("no-history")
 	}
 	// A node that was given up rejoins by SST, whatever its history.
-	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.PositionOf(n).History != mine })
+	other := c.Others(func(n *model.Node) bool {
+		return n.Up() && !c.GivenUp(n.ID) && splitbrain.PositionOf(n).History != mine
+	})
 	if len(other) > 0 {
-		found := fmt.Sprintf("%s has the history %s, %s has %s", c.node.Name, mine, other[0].Name, apart.PositionOf(other[0]).History)
+		found := fmt.Sprintf("%s has the history %s, %s has %s", c.node.Name, mine, other[0].Name, splitbrain.PositionOf(other[0]).History)
 		return actions.Require(false, text, found).RefusedAs("other-history")
 	}
 	return actions.Require(true, text, mine)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/leaving"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -126,7 +126,7 @@ func history(n *model.Node) string {
 // notDiverged requires that the node's data has not diverged from the group's, which its state UUID would not show.
 func notDiverged(c *Case) actions.Check {
 	text := c.node.Name + " took no writes on its own"
-	why := apart.Why(c.Snapshot, c.node.ID, apart.PositionOf(c.node))
+	why := splitbrain.Why(c.Snapshot, c.node.ID, splitbrain.PositionOf(c.node))
 	if why == "" {
 		return actions.Require(true, text, "no console on this machine has seen any, nor does any log that was read show any")
 	}

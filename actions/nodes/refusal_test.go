@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -285,18 +286,18 @@ func TestAStepThatWasLeftOutAndIsNeededNowStopsThePlan(t *testing.T) {
 
 func TestAStoppedMemberNeedNotBeDeclaredDeadButItsWritesAreGivenUpByWord(t *testing.T) {
 	for name, c := range map[string]struct {
-		change        func(r *actions.Reading)
+		change        func(r *inventory.Reading)
 		reason, words string
 	}{
-		"it is behind":               {func(*actions.Reading) {}, "", ""},
-		"it is ahead":                {func(r *actions.Reading) { r.Recovered.Seqno = 1003 }, "stopped-has-writes: db3 1003", "db3 is dead"},
-		"where it is, is not known":  {func(r *actions.Reading) { r.Recovered = nil }, "stopped-has-writes: db3 unknown", "db3 is dead"},
-		"it has another history":     {func(r *actions.Reading) { r.Recovered.UUID = "ffff" }, "stopped-has-writes: db3 ffff", "db3 is dead"},
-		"it has none":                {func(r *actions.Reading) { r.Recovered, r.State.Grastate.Value = nil, nil }, "", ""},
-		"it runs":                    {func(r *actions.Reading) { r.State.Server.Value = host.Server{Running: true, PID: "7"} }, "member-running: db3 7", ""},
-		"whether it runs is unknown": {func(r *actions.Reading) { r.State.Server.Unknown = "hidden" }, "member-unreachable: db3", "db3 is dead"},
-		"it was read long ago":       {func(r *actions.Reading) { r.At = r.At.Add(-3 * time.Minute) }, "member-unreachable: db3", "db3 is dead"},
-		"its host is out of reach":   {func(r *actions.Reading) { r.Err = errors.New("no route") }, "member-unreachable: db3", "db3 is dead"},
+		"it is behind":               {func(*inventory.Reading) {}, "", ""},
+		"it is ahead":                {func(r *inventory.Reading) { r.Recovered.Seqno = 1003 }, "stopped-has-writes: db3 1003", "db3 is dead"},
+		"where it is, is not known":  {func(r *inventory.Reading) { r.Recovered = nil }, "stopped-has-writes: db3 unknown", "db3 is dead"},
+		"it has another history":     {func(r *inventory.Reading) { r.Recovered.UUID = "ffff" }, "stopped-has-writes: db3 ffff", "db3 is dead"},
+		"it has none":                {func(r *inventory.Reading) { r.Recovered, r.State.Grastate.Value = nil, nil }, "", ""},
+		"it runs":                    {func(r *inventory.Reading) { r.State.Server.Value = host.Server{Running: true, PID: "7"} }, "member-running: db3 7", ""},
+		"whether it runs is unknown": {func(r *inventory.Reading) { r.State.Server.Unknown = "hidden" }, "member-unreachable: db3", "db3 is dead"},
+		"it was read long ago":       {func(r *inventory.Reading) { r.At = r.At.Add(-3 * time.Minute) }, "member-unreachable: db3", "db3 is dead"},
+		"its host is out of reach":   {func(r *inventory.Reading) { r.Err = errors.New("no route") }, "member-unreachable: db3", "db3 is dead"},
 	} {
 		w := actiontest.Group(model.FlavourMariaDB)
 		w.LoseQuorum()

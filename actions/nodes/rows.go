@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -123,12 +124,12 @@ type nodeSubject struct {
 	value string // what was typed
 	// targets holds the settings as they were when the plan was first made. Steps refer to them by index.
 	targets    []nodeTarget
-	leftOut    []nodeTarget       // those that had their value already
-	before     *model.Node        // when the plan was first made
-	peers      string             // the other nodes of its component then
-	sentAt     time.Time          // when the last statement was sent
-	answeredAt time.Time          // when it was answered
-	readings   []*actions.Reading // recent readings of the members' hosts
+	leftOut    []nodeTarget         // those that had their value already
+	before     *model.Node          // when the plan was first made
+	peers      string               // the other nodes of its component then
+	sentAt     time.Time            // when the last statement was sent
+	answeredAt time.Time            // when it was answered
+	readings   []*inventory.Reading // recent readings of the members' hosts
 	// readBack holds nodes as they were reread after a change, because snapshots refresh settings only occasionally.
 	readBack map[string]*model.Node
 	drain    drainState

@@ -8,7 +8,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/waiting"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -17,7 +18,7 @@ import (
 // that no other node has.
 
 // hostReading returns a recent reading of an unreachable node's host, or nil.
-func (c *Case) hostReading(n *model.Node) *actions.Reading {
+func (c *Case) hostReading(n *model.Node) *inventory.Reading {
 	for _, r := range c.readings {
 		if r.Node == n.ID && c.silent(n) && !n.Since.After(r.At) && c.At.Sub(r.At) <= actions.MaxReadingAge && r.Err == nil && r.State.Server.Known() {
 			return r
@@ -27,7 +28,7 @@ func (c *Case) hostReading(n *model.Node) *actions.Reading {
 }
 
 // stoppedReading returns the reading that proves an unreachable node stopped, or nil.
-func (c *Case) stoppedReading(n *model.Node) *actions.Reading {
+func (c *Case) stoppedReading(n *model.Node) *inventory.Reading {
 	if r := c.hostReading(n); r != nil && !r.State.Server.Value.Running {
 		return r
 	}
@@ -37,7 +38,7 @@ func (c *Case) stoppedReading(n *model.Node) *actions.Reading {
 // waitsHere reports whether an unreachable node only waits in the component that is to become Primary.
 func (c *Case) waitsHere(n *model.Node) bool {
 	r := c.hostReading(n)
-	if r == nil || !waiting.Follows(r.State, c.node) {
+	if r == nil || !host.WaitsToFollow(r.State, c.node) {
 		return false
 	}
 	return !c.GivenUp(n.ID) && !judge.Of(c.Snapshot).HasDiverged(n.ID)
@@ -94,8 +95,8 @@ func (c *Case) stoppedPosition(n *model.Node) (at, lost string) {
 }
 
 // rereadHosts refreshes the host readings of unreachable nodes.
-func rereadHosts(ctx context.Context, r *actions.Run, nodes []*model.Node, told []*actions.Reading) []*actions.Reading {
-	before := map[string]*actions.Reading{}
+func rereadHosts(ctx context.Context, r *actions.Run, nodes []*model.Node, told []*inventory.Reading) []*inventory.Reading {
+	before := map[string]*inventory.Reading{}
 	for _, reading := range told {
 		before[reading.Node] = reading
 	}

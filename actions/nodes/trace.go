@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/sqlerrors"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/dialect"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -99,7 +100,7 @@ func whyNotOurs(ctx context.Context, l *actions.Link) (why string) {
 	const status = "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'SQL_ERROR_LOG'"
 	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 	defer cancel()
-	err := l.Session.Rows(ctx, status, 1, func(r ask.Row) {
+	err := l.Session.Rows(ctx, status, 1, func(r db.Row) {
 		why = "sql_errlog is installed there already. It logs once sql_error_log_rate is 1"
 		if r.Raw(0) == "DELETED" {
 			why = "sql_errlog is still unloading after an earlier trace, and logs nothing. That ends when the " +
@@ -113,7 +114,7 @@ func whyNotOurs(ctx context.Context, l *actions.Link) (why string) {
 }
 
 // prepareTrace proves that the file can be removed afterwards, unless it was there before: such a file is kept.
-func prepareTrace(ctx context.Context, hosts *actions.Hosts, file sqlerrors.File) (kept bool, why string) {
+func prepareTrace(ctx context.Context, hosts *inventory.Hosts, file sqlerrors.File) (kept bool, why string) {
 	if !hosts.Known() {
 		return false, "only the host has the file, so add --ssh"
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/sweep"
@@ -89,7 +89,7 @@ func remove(ctx context.Context, p balancer.Proxy, rule model.QueryRule) (err er
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), proxyTimeout)
 		err = p.RemoveRule(ctx, rule)
 		cancel()
-		if err == nil || ask.KindOf(err) != model.FailLost {
+		if err == nil || db.KindOf(err) != model.FailLost {
 			break
 		}
 	}

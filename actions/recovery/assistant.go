@@ -12,11 +12,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/terminal/form"
@@ -28,19 +29,19 @@ import (
 // snapshot from the runner. It is safe for concurrent use; Read, Refresh and Start block on hosts.
 type Assistant struct {
 	Runner  *actions.Runner
-	Hosts   *actions.Hosts
+	Hosts   *inventory.Hosts
 	Session actions.Session
 	Clock   func() time.Time // nil: time.Now
 
 	mutex      sync.Mutex
-	readings   map[string]*actions.Reading
-	positioned map[string]*actions.Reading  // of each host, the last successful one, if that has a recovered position
-	entries    []entry                      // replaced or appended to, never changed
-	listening  []string                     // see Evidence
-	hindrance  string                       // likewise
-	gaveUp     map[string]*host.State       // likewise
-	progress   map[string]stageSince        // likewise
-	garbds     map[string][]host.Arbitrator // likewise
+	readings   map[string]*inventory.Reading
+	positioned map[string]*inventory.Reading // of each host, the last successful one, if that has a recovered position
+	entries    []entry                       // replaced or appended to, never changed
+	listening  []string                      // see Evidence
+	hindrance  string                        // likewise
+	gaveUp     map[string]*host.State        // likewise
+	progress   map[string]stageSince         // likewise
+	garbds     map[string][]host.Arbitrator  // likewise
 	garbdsRead time.Time
 	failed     failedStep
 	lastTry    lastTry
@@ -255,7 +256,7 @@ func (a *Assistant) dependencies(m *steps.Move) []*model.Node {
 
 // Ended records the result of a run and the host readings taken during it. Unless the run succeeded, the reading of its
 // node expires.
-func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.Reading) {
+func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*inventory.Reading) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	o, before := *m.Order, a.readings[m.Order.Node]

@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -62,7 +63,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	}
 }
 
-func isDue(s *model.Snapshot, n *model.Node, r *actions.Reading, age time.Duration) bool {
+func isDue(s *model.Snapshot, n *model.Node, r *inventory.Reading, age time.Duration) bool {
 	if n.Up() {
 		return age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r)
 	}
@@ -82,7 +83,7 @@ func (a *Assistant) closesASide(s *model.Snapshot) bool {
 }
 
 // wasCutShort reports whether a host did not answer during a part of its reading.
-func wasCutShort(r *actions.Reading) bool {
+func wasCutShort(r *inventory.Reading) bool {
 	return slices.ContainsFunc([]error{r.Err, r.ServiceErr}, func(err error) bool {
 		failure, ok := errors.AsType[*host.Error](err)
 		return ok && failure.Code == "" && (failure.Kind == host.Unreachable || failure.Kind == host.TimeOut)
@@ -124,7 +125,7 @@ func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
 	a.keep(ctx, nodes, a.Hosts.InspectAll(ctx, nodes, a.now))
 }
 
-func (a *Assistant) keep(ctx context.Context, nodes []*model.Node, fresh []*actions.Reading) {
+func (a *Assistant) keep(ctx context.Context, nodes []*model.Node, fresh []*inventory.Reading) {
 	a.readOutputs(ctx, nodes, fresh)
 	var all safe.Group
 	for i, n := range nodes {
@@ -144,7 +145,7 @@ func (a *Assistant) reread(ctx context.Context, nodes []*model.Node, unlessWithi
 	nodes = model.NodesWhere(nodes, func(n *model.Node) bool {
 		return before[n.ID] == nil || a.now().Sub(before[n.ID].At) >= unlessWithin
 	})
-	fresh := make([]*actions.Reading, len(nodes))
+	fresh := make([]*inventory.Reading, len(nodes))
 	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() { fresh[i] = a.Hosts.Poll(ctx, n, before[n.ID], a.now) })
@@ -154,12 +155,12 @@ func (a *Assistant) reread(ctx context.Context, nodes []*model.Node, unlessWithi
 }
 
 // store keeps the newest reading of each host, with a recovered position that still holds.
-func (a *Assistant) store(readings []*actions.Reading) {
+func (a *Assistant) store(readings []*inventory.Reading) {
 	if a.readings == nil {
-		a.readings = map[string]*actions.Reading{}
+		a.readings = map[string]*inventory.Reading{}
 	}
 	if a.positioned == nil {
-		a.positioned = map[string]*actions.Reading{}
+		a.positioned = map[string]*inventory.Reading{}
 	}
 	for _, r := range readings {
 		_, known := choicesOf(a.entries).seenStopped[r.Node]
@@ -184,7 +185,7 @@ func (a *Assistant) store(readings []*actions.Reading) {
 }
 
 // isUnread reports whether a reading tells nothing: its host did not answer, or its files could not be read.
-func isUnread(r *actions.Reading) bool {
+func isUnread(r *inventory.Reading) bool {
 	if r.Err != nil {
 		return true
 	}

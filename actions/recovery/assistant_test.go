@@ -13,10 +13,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -30,8 +31,8 @@ func newAssistant(t *testing.T, w fixture, path string) *Assistant {
 	w.Snapshot.Findings = findings
 	clock := func() time.Time { return noon }
 	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: noRoute}
-	hosts := actions.Hosts{Transport: way}
-	book := apart.New(path)
+	hosts := inventory.Hosts{Transport: way}
+	book := splitbrain.New(path)
 	for id, l := range w.Logs {
 		book.AddLog(w.Snapshot, id, l)
 	}
@@ -85,7 +86,7 @@ func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 	}
 
 	// It is forgotten when its data is replaced, and only then.
-	if err := apart.New(path).MarkRebuilt(w.Snapshot, "db3:3306", "", noon.Add(time.Minute)); err != nil {
+	if err := splitbrain.New(path).MarkRebuilt(w.Snapshot, "db3:3306", "", noon.Add(time.Minute)); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, "rebuilt", b.Next(), "stopped act start db3")
@@ -154,7 +155,7 @@ func TestHostReadingsOfARunAreReused(t *testing.T) {
 		grastate.SafeToBootstrap = true
 		marked.State, marked.At = &state, noon
 		state.Grastate.Value = &grastate
-		a.Ended(m, actions.Result{Stage: stage}, []*actions.Reading{&marked})
+		a.Ended(m, actions.Result{Stage: stage}, []*inventory.Reading{&marked})
 		expect(t, stage.String(), a.Next(), next)
 	}
 }
@@ -271,11 +272,11 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 	m = a.Next()
 	expect(t, "after it did not start", m, "apart ask position")
 	for what, c := range map[string]struct {
-		told func(*actions.Reading)
+		told func(*inventory.Reading)
 		want string
 	}{
-		"it reads its data":       {func(r *actions.Reading) { r.Recovered = &host.Position{UUID: history, Seqno: 1100} }, "apart act force-sst db3"},
-		"it cannot read its data": {func(r *actions.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3"},
+		"it reads its data":       {func(r *inventory.Reading) { r.Recovered = &host.Position{UUID: history, Seqno: 1100} }, "apart act force-sst db3"},
+		"it cannot read its data": {func(r *inventory.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3"},
 	} {
 		a.readings = loserStopped().Readings
 		c.told(a.readings["db3:3306"])

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
@@ -37,14 +37,14 @@ type crash struct {
 	planner
 	reach           *reach
 	open            *conflict
-	loggedView      *apart.View // the newest in any error log, or nil
+	loggedView      *splitbrain.View // the newest in any error log, or nil
 	arbitratorHosts []string
 	garbds          map[string][]host.Arbitrator
 }
 
 func newCrash(w *world) *crash {
 	return &crash{
-		members: w.members, planner: w, reach: w.reach, open: w.open, loggedView: apart.LatestView(w.Logs),
+		members: w.members, planner: w, reach: w.reach, open: w.open, loggedView: splitbrain.LatestView(w.Logs),
 		arbitratorHosts: w.ArbitratorHosts, garbds: w.garbds,
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/configuration"
@@ -35,7 +35,7 @@ func (ms members) lostByDeclared(seqno int64) (out []string) {
 // lostByRollback names the nodes that may have gone on without the most advanced one, and no longer have what they wrote:
 // their disks were restored, replaced or emptied. The highest seqno is then not the newest that there was.
 func (ms members) lostByRollback(best *node, seqno int64) (out []string) {
-	view := apart.LatestView(map[string]*apart.Log{best.ID: best.log})
+	view := splitbrain.LatestView(map[string]*splitbrain.Log{best.ID: best.log})
 	leftEarly := false // it stopped in order, and others stayed
 	if best.state == isStopped {
 		g := best.reading.State.Grastate.Value
@@ -60,12 +60,12 @@ func (ms members) lostByRollback(best *node, seqno int64) (out []string) {
 	return out
 }
 
-func (p position) isBefore(v *apart.View) bool {
+func (p position) isBefore(v *splitbrain.View) bool {
 	return v != nil && p.none == "" && p.Exact() && p.Seqno < v.Seqno
 }
 
 // isNamedIn reports whether a node may have been a member of a view. Its own log may be as old as its data.
-func isNamedIn(n *node, v *apart.View) bool {
+func isNamedIn(n *node, v *splitbrain.View) bool {
 	l := n.log
 	named := func(name string) bool { return n.hasHost(name) || (l != nil && l.Name == name) }
 	return len(v.Names) == 0 || slices.ContainsFunc(v.Names, named)

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"path"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge/effect"

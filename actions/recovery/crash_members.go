@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 )
@@ -162,7 +162,7 @@ func TestAFullCrash(t *testing.T) {
 			}
 		}, "full-crash ask words all members are stopped", []string{"by the error logs garb", "systemctl stop garb"}},
 		{"the logs name a node whose own log is not known", func(t fixture) {
-			t.Logs = map[string]*apart.Log{"db1:3306": logOf(0, []model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "old-name-of-db3"}})}
+			t.Logs = map[string]*splitbrain.Log{"db1:3306": logOf(0, []model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "old-name-of-db3"}})}
 		}, "full-crash act mark-bootstrap db2", nil},
 		{"it was declared gone", func(t fixture) {
 			t.Readings["db1:3306"].State.Options.Value.Values["wsrep_cluster_address"] = "gcomm://db1,10.0.0.9"

@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
@@ -22,11 +23,11 @@ type Evidence struct {
 	Snapshot *model.Snapshot
 	Stale    string // why the snapshot is too old to use; "" if it is fresh
 	Session  actions.Session
-	Hosts    *actions.Hosts
+	Hosts    *inventory.Hosts
 	// Readings are the latest readings of hosts, by node ID. Old ones count as not read.
-	Readings map[string]*actions.Reading
+	Readings map[string]*inventory.Reading
 	// Logs are what the error logs say about the nodes' data, by node ID.
-	Logs map[string]*apart.Log
+	Logs map[string]*splitbrain.Log
 	// Attempts are the starts that failed from this console, by node ID.
 	Attempts map[string]*actions.Attempt
 	// History is the journal; nil unless there are load balancers, or a node rejects its clients.
@@ -182,7 +183,7 @@ func newWorld(e *Evidence) *world {
 }
 
 // freshReading returns the reading of a node's host if decisions may rely on it, and else nil.
-func (w *world) freshReading(id string) *actions.Reading {
+func (w *world) freshReading(id string) *inventory.Reading {
 	if r := w.Readings[id]; r != nil && w.At.Sub(r.At) <= readingTTL && !w.Node(id).Since.After(r.At) {
 		return r
 	}

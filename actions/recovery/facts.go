@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -58,7 +58,7 @@ func memberOf(w *world, n *node) *decide.Member {
 	}
 	if len(w.primaries) == 1 && n.state != inPrimary && n.state != isJoining {
 		m.OwnWrites, m.Unconfirmed = whyAhead(w, n), !sampledSince(w, n)
-		m.Apart, m.WroteApart = whyApart(w, n), apart.Why(w.Snapshot, n.ID, noPosition) != ""
+		m.Apart, m.WroteApart = whyApart(w, n), splitbrain.Why(w.Snapshot, n.ID, noPosition) != ""
 	}
 	return m
 }
@@ -91,7 +91,7 @@ func whyAhead(w *world, n *node) string {
 	case n.WithoutGalera(), n.wasOutvoted():
 		return ""
 	case n.state != isStopped:
-		return apart.PositionMismatch(w.Snapshot, n.ID, apart.PositionOf(n.Node))
+		return splitbrain.PositionMismatch(w.Snapshot, n.ID, splitbrain.PositionOf(n.Node))
 	case n.reading.State.RestoresPrimary():
 		return "its gvwstate.dat shows it alone in its last view, while the cluster was elsewhere"
 	}
@@ -103,7 +103,7 @@ func whyAhead(w *world, n *node) string {
 	if !p.HasHistory() && !slices.ContainsFunc(w.inState(inPrimary), nameless) {
 		return "its data comes from a cluster without a history, whose seqnos mean nothing here"
 	}
-	return apart.PositionMismatch(w.Snapshot, n.ID, apart.Position{History: p.UUID, Seqno: p.Seqno})
+	return splitbrain.PositionMismatch(w.Snapshot, n.ID, splitbrain.Position{History: p.UUID, Seqno: p.Seqno})
 }
 
 // sampledSince reports whether the group was sampled after a node was seen stopped. An older sample can make the group
@@ -165,9 +165,9 @@ func whyApart(w *world, n *node) string {
 	case n.Up() && n.WithoutGalera():
 		return "" // it may be a replica, whose data an SST would replace
 	case n.Up():
-		at = apart.PositionOf(n.Node)
+		at = splitbrain.PositionOf(n.Node)
 	case p.Exact() && p.none == "":
-		at = apart.Position{History: p.UUID, Seqno: p.Seqno}
+		at = splitbrain.Position{History: p.UUID, Seqno: p.Seqno}
 	}
-	return apart.Why(w.Snapshot, n.ID, at)
+	return splitbrain.Why(w.Snapshot, n.ID, at)
 }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 )
 
 func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
@@ -76,7 +76,7 @@ func TestOnlyAHostThatIsNotReachedMayBeLost(t *testing.T) {
 }
 
 func TestAnotherClustersServerIsNotRenamed(t *testing.T) {
-	estrange := func(r *actions.Reading) {
+	estrange := func(r *inventory.Reading) {
 		r.State.Options.Value.Values["wsrep_cluster_name"], r.State.Grastate.Value.UUID = "crm", foreign
 	}
 	w := oneStopped()

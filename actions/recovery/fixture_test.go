@@ -12,9 +12,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -57,8 +58,8 @@ func newFixture(n int) fixture {
 		s.Nodes = append(s.Nodes, node)
 	}
 	t := fixture{&Evidence{
-		Snapshot: s, Session: actions.Session{Cluster: "shop"}, Readings: map[string]*actions.Reading{},
-		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
+		Snapshot: s, Session: actions.Session{Cluster: "shop"}, Readings: map[string]*inventory.Reading{},
+		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 	}}
 	var members []model.Member
 	for i := range n {
@@ -68,7 +69,7 @@ func newFixture(n int) fixture {
 	for i := range n {
 		t.node(i + 1).Sample.Slow.Members = &model.Members{Rows: members}
 	}
-	t.Logs = map[string]*apart.Log{}
+	t.Logs = map[string]*splitbrain.Log{}
 	for i := range n {
 		t.Logs[t.node(i+1).ID] = logOf(i, members)
 	}
@@ -76,7 +77,7 @@ func newFixture(n int) fixture {
 }
 
 // logOf returns the error log of a node that was always in one view with the others.
-func logOf(i int, members []model.Member) *apart.Log {
+func logOf(i int, members []model.Member) *splitbrain.Log {
 	var text strings.Builder
 	text.WriteString("2026-11-23  9:00:00 0 [Note] Starting MariaDB server_uid u" + strconv.Itoa(i) + "= as process 7\n" +
 		"2026-11-23  9:00:01 2 [Note] WSREP: ====\nView:\n  id: " + history + ":1\n  status: primary\n  own_index: " + strconv.Itoa(i) + "\n  members(" + strconv.Itoa(len(members)) + "):\n")
@@ -85,10 +86,10 @@ func logOf(i int, members []model.Member) *apart.Log {
 	}
 	parsed, ok := parsedLogs.Load(text.String())
 	if !ok {
-		parsed = apart.ParseLog(text.String()+"====\n", time.UTC)
+		parsed = splitbrain.ParseLog(text.String()+"====\n", time.UTC)
 		parsedLogs.Store(text.String(), parsed)
 	}
-	log := *parsed.(*apart.Log) // tests change its fields
+	log := *parsed.(*splitbrain.Log) // tests change its fields
 	return &log
 }
 
@@ -148,10 +149,10 @@ func (t fixture) goneAll() {
 }
 
 // read adds a host reading of a server that stopped cleanly at seqno.
-func (t fixture) read(i int, seqno int64) *actions.Reading {
+func (t fixture) read(i int, seqno int64) *inventory.Reading {
 	n := t.node(i)
 	values := map[string]string{"wsrep_cluster_name": "shop", "wsrep_cluster_address": "gcomm://" + strings.Join(t.hosts(), ","), "datadir": "/var/lib/mysql"}
-	r := &actions.Reading{Node: n.ID, At: noon.Add(-time.Second), State: &host.State{
+	r := &inventory.Reading{Node: n.ID, At: noon.Add(-time.Second), State: &host.State{
 		Host: n.Name, Options: host.Part[host.Options]{Value: host.Options{Values: values}},
 		DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 		Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: history, Seqno: seqno}}},
@@ -174,7 +175,7 @@ func (t fixture) hosts() []string {
 }
 
 // crashed adds a host reading with a recovered position.
-func (t fixture) crashed(i int, seqno int64) *actions.Reading {
+func (t fixture) crashed(i int, seqno int64) *inventory.Reading {
 	r := t.read(i, -1)
 	r.Recovered = &host.Position{UUID: history, Seqno: seqno}
 	return r
@@ -182,13 +183,13 @@ func (t fixture) crashed(i int, seqno int64) *actions.Reading {
 
 // unreadable adds a failed host reading.
 func (t fixture) unreadable(i int) {
-	t.Readings[t.node(i).ID] = &actions.Reading{
+	t.Readings[t.node(i).ID] = &inventory.Reading{
 		Node: t.node(i).ID, At: noon.Add(-time.Second), State: &host.State{}, Err: errors.New(t.node(i).Name + " cannot be reached: no route to host"),
 	}
 }
 
 // running adds a host reading of a running server.
-func (t fixture) running(i int) *actions.Reading {
+func (t fixture) running(i int) *inventory.Reading {
 	r := t.read(i, -1)
 	r.State.Server = host.Part[host.Server]{Value: host.Server{Running: true, PID: "4711"}}
 	return r

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/repair"
 )

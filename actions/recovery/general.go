@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/preflight"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -87,7 +87,7 @@ func (ms members) refuseForeign() *steps.Move {
 		if n.Up() || len(told) == 1 || slices.ContainsFunc(told, related) {
 			continue
 		}
-		m := refuse(reason.OtherCluster, n.Name+" may be another cluster's server",
+		m := refuse(preflight.ReasonOtherCluster, n.Name+" may be another cluster's server",
 			"Its wsrep_cluster_name is "+name+". No other node has that name, or the history of its data.", told,
 			"Do not rename its cluster. Check that each address and ssh name leads to the machine that you mean.")
 		m.Node = n.ID
@@ -165,7 +165,7 @@ func healthy(w *world) *steps.Move {
 		}
 	}
 	m.ByHand = append(m.ByHand, admitThroughServe(members, left)...)
-	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
+	if f := splitbrain.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
 		m.Lost = w.lostByNewHistory(f)
 		means = append(means, "The cluster was bootstrapped again without these writes, before this recovery. "+
 			"Look for them in backups, and in the binary logs of the nodes that had them.")

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/notes"
 )
 
 // A node that is declared lost may be ahead, and its host may start it at any time. If the cluster has kept its history,
@@ -113,7 +113,7 @@ func (w *world) containedIn(founder string) map[string]host.Position {
 
 // isEarlierPoint reports whether nothing but Galera has made a node's data, from the write-sets of the founder.
 func (w *world) isEarlierPoint(c, founder candidate) bool {
-	if decide.Lineage(memberOf(w, c.node), memberOf(w, founder.node)) != apart.Shared {
+	if decide.Lineage(memberOf(w, c.node), memberOf(w, founder.node)) != splitbrain.Shared {
 		return false
 	}
 	bothSound := c.Flaws == nil && founder.Flaws == nil
@@ -124,6 +124,6 @@ func (w *world) isEarlierPoint(c, founder candidate) bool {
 func (w *world) announceNote(m *steps.Move) {
 	givesUp := asksForSide(m) || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
 	if givesUp && w.hasHostAccess() && w.Hosts.Transport.TakesNotes() {
-		m.Will = append(m.Will, notes.File+" on the hosts tells colleagues which nodes are given up.")
+		m.Will = append(m.Will, hostnotes.File+" on the hosts tells colleagues which nodes are given up.")
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -223,7 +223,7 @@ func TestSingleNodesComeBackThroughTheirManager(t *testing.T) {
 		f.read(1, -1)
 		f.tells(t, "apart refused: managed (db3)", task(playbook.Rebuild, 3))
 
-		f.Hosts, f.Readings, f.Choices = &actions.Hosts{}, nil, Choices{}
+		f.Hosts, f.Readings, f.Choices = &inventory.Hosts{}, nil, Choices{}
 		f.tells(t, "silent refused: managed (db3)", task(playbook.Start, 3))
 	}
 }
@@ -293,7 +293,7 @@ func TestAPositionInTheOutputCountsOnlyIfTheServerHasNotBeenInAGroupSince(t *tes
 	loaded := "2026-11-23  9:00:00 0 [Note] WSREP: Recovered position: " + history + ":17\n"
 	ready := "2026-11-23  9:00:05 0 [Note] mariadbd: ready for connections.\n"
 	for output, want := range map[string]int64{loaded: 17, ready + loaded: 17, loaded + ready: -1} {
-		r := &actions.Reading{Manager: &model.Manager{Kind: model.ManagerBitnami}, State: &host.State{}}
+		r := &inventory.Reading{Manager: &model.Manager{Kind: model.ManagerBitnami}, State: &host.State{}}
 		noteOutput(r, &host.History{Text: output, Zone: noon.Location()})
 		if got := r.Position().Seqno; got != want {
 			t.Errorf("%q: seqno %d, want %d", output, got, want)

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -21,7 +21,7 @@ import (
 // reach has the questions and the advice for hosts that cannot be read, or be acted on.
 type reach struct {
 	members
-	hosts *actions.Hosts
+	hosts *inventory.Hosts
 }
 
 // One closed port says nothing about the other members. Before a bootstrap is planned or printed, it must be known who
@@ -259,7 +259,7 @@ func (a *reach) askUnreadable(n *node, found []*node, means, risk string) *steps
 }
 
 // hasContainer reports whether a runtime has shown the node's container. In a crash loop, commands in it still fail.
-func hasContainer(r *actions.Reading) bool {
+func hasContainer(r *inventory.Reading) bool {
 	return r.ServiceErr == nil && r.Service != nil && r.Service.Init == host.NoInit
 }
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 )
@@ -78,7 +78,7 @@ func TestAServerThatNeedsARestartIsNotWaitedFor(t *testing.T) {
 func TestANodeThatKnowsNoOtherIsNotTheClusterIfItsLogDoes(t *testing.T) {
 	for name, f := range map[string]fixture{"stopped": allCrashed(), "running": newFixture(1)} {
 		f.Snapshot.Nodes = f.Snapshot.Nodes[:1]
-		f.Logs = map[string]*apart.Log{"db1:3306": logOf(0, []model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "$(x)"}})}
+		f.Logs = map[string]*splitbrain.Log{"db1:3306": logOf(0, []model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "$(x)"}})}
 		m := f.next()
 		expect(t, name, m, "members-unknown ask words all members are stopped: former-members")
 		if !strings.HasSuffix(m.Will[0], "--ssh db1 HOST db2") {
@@ -117,7 +117,7 @@ func TestARequestForARestartCountsHoweverManyLinesFollow(t *testing.T) {
 			_, err := io.WriteString(out, "+0000\n"+gaveUp+since)
 			return 0, err
 		}
-		a.keep(t.Context(), []*model.Node{f.node(2)}, []*actions.Reading{r})
+		a.keep(t.Context(), []*model.Node{f.node(2)}, []*inventory.Reading{r})
 		expect(t, since, a.Next(), want)
 	}
 }

@@ -5,10 +5,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/judge"
@@ -33,7 +34,7 @@ const (
 type node struct {
 	*model.Node
 	state     nodeState
-	reading   *actions.Reading // fresh; nil: none
+	reading   *inventory.Reading // fresh; nil: none
 	fate      decide.Fate
 	dead      bool   // does not answer and was declared lost
 	abandoned bool   // was declared lost, and has shown no news; unlike a dead one, it may answer
@@ -43,12 +44,12 @@ type node struct {
 	ignoredStop bool
 
 	position    position
-	log         *apart.Log       // nil if it was not read
-	outage      *model.Outage    // nil if it has none
-	attempt     *actions.Attempt // the last start of a stopped node, if it failed
-	parting     *model.Parting   // the split brain that it took part in, or nil
-	latest      *actions.Reading // of whatever age; nil if its host was never read
-	recent      *actions.Reading // new enough for its disk and the size of its data; nil: none
+	log         *splitbrain.Log    // nil if it was not read
+	outage      *model.Outage      // nil if it has none
+	attempt     *actions.Attempt   // the last start of a stopped node, if it failed
+	parting     *model.Parting     // the split brain that it took part in, or nil
+	latest      *inventory.Reading // of whatever age; nil if its host was never read
+	recent      *inventory.Reading // new enough for its disk and the size of its data; nil: none
 	ownLine     ownLine
 	way         string    // waySST or wayIST, if a person has chosen one
 	seenStopped time.Time // since when its host has shown no server to this console

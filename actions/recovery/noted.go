@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -18,7 +18,7 @@ import (
 
 // withRecord returns the reading of a crashed server with the position that its manager has noted, as if it were recovered.
 // r may be nil.
-func withRecord(r *actions.Reading, m *model.Manager) *actions.Reading {
+func withRecord(r *inventory.Reading, m *model.Manager) *inventory.Reading {
 	if r == nil || r.State == nil || r.Recovered != nil || m == nil || m.Record == nil || m.Record.Seqno.Or(-1) < 0 {
 		return r
 	}
@@ -47,7 +47,7 @@ func (n *node) noted() (at host.Position, ok bool) {
 }
 
 // readOutputs adds to fresh readings what the containers of managed servers that do not answer have printed.
-func (a *Assistant) readOutputs(ctx context.Context, nodes []*model.Node, fresh []*actions.Reading) {
+func (a *Assistant) readOutputs(ctx context.Context, nodes []*model.Node, fresh []*inventory.Reading) {
 	var all safe.Group
 	for i, n := range nodes {
 		if n.Up() || !playbook.OwnsFiles(fresh[i].Manager) || !a.Hosts.Transport.InContainer() {
@@ -63,7 +63,7 @@ func (a *Assistant) readOutputs(ctx context.Context, nodes []*model.Node, fresh 
 	all.Wait()
 }
 
-func noteOutput(r *actions.Reading, output *host.History) {
+func noteOutput(r *inventory.Reading, output *host.History) {
 	if r.Manager.Kind == model.ManagerPerconaOperator {
 		m := *r.Manager
 		m.Record, r.Manager = waitingRecord(output.Text), &m

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -92,8 +93,8 @@ func (w *world) hostOrder(o steps.Order) actions.HostOrder {
 }
 
 // readings returns the host readings that are still usable.
-func (ms members) readings() []*actions.Reading {
-	var out []*actions.Reading
+func (ms members) readings() []*inventory.Reading {
+	var out []*inventory.Reading
 	for _, n := range ms {
 		if r := n.recent; r != nil {
 			out = append(out, r)

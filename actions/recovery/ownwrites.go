@@ -9,8 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model/judge"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -58,9 +58,9 @@ func differentData(w *world) *steps.Move {
 // logsLagBehind reports whether the error logs are about to show how a node has just joined. They may prove its rows equal.
 func (w *world) logsLagBehind(n *node) bool {
 	const patience = 15 * time.Second
-	newest := apart.LatestView(w.Logs)
+	newest := splitbrain.LatestView(w.Logs)
 	stale := func(o *node) bool {
-		own := apart.LatestView(map[string]*apart.Log{o.ID: o.log})
+		own := splitbrain.LatestView(map[string]*splitbrain.Log{o.ID: o.log})
 		return own == nil || own.Seqno != newest.Seqno || int64(len(own.Members)) != o.Status().ClusterSize.Or(0)
 	}
 	return w.hasHostAccess() && w.At.Sub(n.Since) < patience && slices.ContainsFunc(w.inState(inPrimary, isJoining), stale)

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
 )
 
 func TestANodeThatPreflightRefusesIsNotStarted(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -23,7 +23,7 @@ const (
 func (ms members) proven(n *node) bool {
 	at := n.position
 	return slices.ContainsFunc(ms.inState(inPrimary), func(o *node) bool {
-		return n.log.Shares(o.log, at.Seqno) == apart.Shared
+		return n.log.Shares(o.log, at.Seqno) == splitbrain.Shared
 	})
 }
 
@@ -71,7 +71,7 @@ func (j *rejoin) sawItLeave(n *node) bool {
 
 // equality describes the evidence that the members hold the same rows, and reports whether it is proof.
 func (w *world) equality(members []*node) (words string, proven bool) {
-	since, doubtful := apart.EqualSince(w.Logs, modelNodes(members), w.At)
+	since, doubtful := splitbrain.EqualSince(w.Logs, modelNodes(members), w.At)
 	if len(doubtful) == 0 && !since.IsZero() {
 		return "the error logs show that all members have the same write-sets in the same order since " + since.Local().Format(time.DateTime), true
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/internal/waiting"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 )
@@ -118,7 +118,7 @@ func (w *world) followsLeader(n *node) bool {
 	if leader == nil || n.stopping() {
 		return false
 	}
-	return n.fate.Kept && waiting.Follows(n.reading.State, leader.Node)
+	return n.fate.Kept && host.WaitsToFollow(n.reading.State, leader.Node)
 }
 
 func quorumPositions(w *world) *steps.Move {
@@ -156,7 +156,7 @@ func quorumBlank(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n != nil && n.knowsHistory() { // the guards cannot compare it with a node that names no history at all
 		n = lists.Find(w.inState(nonPrimary), func(o *node) bool {
-			return !o.knowsHistory() && apart.PositionOf(o.Node).History != n.Status().ClusterStateUUID
+			return !o.knowsHistory() && splitbrain.PositionOf(o.Node).History != n.Status().ClusterStateUUID
 		})
 	}
 	if n == nil {
@@ -256,7 +256,7 @@ func quorumMake(w *world) *steps.Move {
 		}
 		return m
 	}
-	if n.Sample.Slow.Members == nil && ask.HasMemberTable(&n.Sample.Server) {
+	if n.Sample.Slow.Members == nil && db.HasMemberTable(&n.Sample.Server) {
 		return &steps.Move{
 			Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name,
 			Found: rowsOf(w.members), Means: "It shows who was in the last Primary Component, arbitrators included.",

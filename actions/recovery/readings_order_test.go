@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
@@ -15,7 +15,7 @@ func TestARecoveredPositionOutlivesANewerReadingThatCameFirst(t *testing.T) {
 		recovered.Recovered = &host.Position{Seqno: 7}
 		newer.At, newer.State.Server.Value.Running = recovered.At.Add(time.Second), running
 		var a Assistant
-		a.store([]*actions.Reading{newer, recovered})
+		a.store([]*inventory.Reading{newer, recovered})
 		if got := a.readings[newer.Node]; !got.At.Equal(newer.At) || (got.Recovered == nil) != running {
 			t.Errorf("running %t: %+v", running, got)
 		}

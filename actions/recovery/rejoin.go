@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -293,7 +293,7 @@ func (j *rejoin) whyClaimIsApart(n *node) string {
 		return ""
 	}
 	at := n.reading.Position()
-	return apart.Why(j.snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno})
+	return splitbrain.Why(j.snapshot, n.ID, splitbrain.Position{History: at.UUID, Seqno: at.Seqno})
 }
 
 // donorReadingTTL is how long the measured size of a donor's data stays valid.

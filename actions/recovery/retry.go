@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -116,7 +117,7 @@ func cannotJoin(w *world) *steps.Move {
 			return m
 		}
 	}
-	if apart.Founded(w.Snapshot, w.Logs) != nil { // what a joiner is about to lose then matters more
+	if splitbrain.Founded(w.Snapshot, w.Logs) != nil { // what a joiner is about to lose then matters more
 		return nil
 	}
 	for _, n := range w.inState(isJoining, unresponsive) {
@@ -170,7 +171,7 @@ func asksForRestart(lines []string) (asks, known bool) {
 
 // readEarlierLog looks further back where the end of a log does not tell whether a server has given up: one that has
 // goes on logging.
-func (a *Assistant) readEarlierLog(ctx context.Context, n *model.Node, r *actions.Reading) {
+func (a *Assistant) readEarlierLog(ctx context.Context, n *model.Node, r *inventory.Reading) {
 	serves := n.Up() && n.Status().InPrimary() && !n.Absent()
 	if serves || r.State == nil || !r.State.Server.Value.Running {
 		return

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -85,6 +85,6 @@ func (ms members) awaitCopy(n *node) *steps.Move {
 	}
 }
 
-func isLocked(r *actions.Reading) bool {
+func isLocked(r *inventory.Reading) bool {
 	return r.State != nil && cmp.Or(r.State.Server.Value.Holder, r.State.Server.Value.Copier) != host.Holder{}
 }

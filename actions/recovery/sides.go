@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/backup"
 	"github.com/galeratop/galeratop/model/judge"
@@ -114,7 +114,7 @@ func (w *world) nameDecider(m *steps.Move) {
 	if n == nil || !n.fate.GivenUp || decidedHere {
 		return
 	}
-	var newest notes.Note
+	var newest hostnotes.Note
 	for _, log := range w.Logs {
 		for _, note := range log.Notes {
 			if note.GivenUp != nil && note.At.After(newest.At) {
@@ -131,7 +131,7 @@ func (w *world) nameDecider(m *steps.Move) {
 
 // own describes the writes that only one side has. The fork is a seqno of one history and means nothing in another:
 // such a side may be far below it and still have taken writes all along.
-func (c *conflict) own(side int, log *apart.Log) string {
+func (c *conflict) own(side int, log *splitbrain.Log) string {
 	named := func(history string) bool { return strings.Trim(history, "0-") != "" }
 	s, shared, foreign := sideOf(c.sides[side]), false, false
 	for i, nodes := range c.sides {
@@ -156,7 +156,7 @@ func (e *Evidence) forkOf(sides [][]*node) (at model.Num, since time.Time) {
 			if a == nil || b == nil {
 				continue
 			}
-			if f := apart.Compare(a, b); f != nil && (!at.Known || f.Seqno < at.V) {
+			if f := splitbrain.Compare(a, b); f != nil && (!at.Known || f.Seqno < at.V) {
 				at, since = model.N(f.Seqno), f.At
 			}
 		}
@@ -165,7 +165,7 @@ func (e *Evidence) forkOf(sides [][]*node) (at model.Num, since time.Time) {
 }
 
 // logOf returns the error log of any node of a side; nil if none can be read.
-func (e *Evidence) logOf(side []*node) *apart.Log {
+func (e *Evidence) logOf(side []*node) *splitbrain.Log {
 	for _, n := range side {
 		if l := e.Logs[n.ID]; l != nil {
 			return l
@@ -175,7 +175,7 @@ func (e *Evidence) logOf(side []*node) *apart.Log {
 }
 
 // writesSince describes what a side wrote after the fork, as far as known.
-func writesSince(fork model.Num, since time.Time, last model.Num, log *apart.Log) string {
+func writesSince(fork model.Num, since time.Time, last model.Num, log *splitbrain.Log) string {
 	from := ""
 	if !since.IsZero() {
 		from = " since " + since.Local().Format(time.DateTime)
@@ -193,7 +193,7 @@ func writesSince(fork model.Num, since time.Time, last model.Num, log *apart.Log
 }
 
 // countWrites returns how many of the seqnos from fork to last are not known to be views.
-func countWrites(fork, last int64, log *apart.Log) int64 {
+func countWrites(fork, last int64, log *splitbrain.Log) int64 {
 	if last < fork {
 		return 0
 	}
@@ -234,6 +234,6 @@ func (n *node) lastPosition() host.Position {
 	if p, ok := n.noted(); ok {
 		return p
 	}
-	at := apart.PositionOf(n.Node)
+	at := splitbrain.PositionOf(n.Node)
 	return host.Position{UUID: at.History, Seqno: at.Seqno}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
@@ -151,7 +151,7 @@ func (w *world) precedesFounder(n *node) bool {
 	if n.state != isStopped || n.log == nil || n.log.Unreplicated || n.whyRestored() != "" {
 		return false
 	}
-	at, last := n.reading.Position(), apart.LatestView(map[string]*apart.Log{n.ID: n.log})
+	at, last := n.reading.Position(), splitbrain.LatestView(map[string]*splitbrain.Log{n.ID: n.log})
 	return slices.ContainsFunc(w.inState(inPrimary), func(founder *node) bool {
 		l := founder.log
 		if l == nil || l.Founded == nil || !l.FormerExact || last == nil {

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -89,16 +89,16 @@ func TestARecoveredPositionOutlastsALostLink(t *testing.T) {
 	} {
 		recovered := allCrashed().Readings["db3:3306"]
 		recovered.Recovered = &host.Position{Seqno: 7}
-		lost := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Second), Err: c.err}
+		lost := &inventory.Reading{Node: recovered.Node, At: noon.Add(time.Second), Err: c.err}
 		lost.State = host.UnknownState("db3", os.ErrDeadlineExceeded)
-		back := &actions.Reading{Node: recovered.Node, At: noon.Add(time.Minute), State: new(*recovered.State)}
+		back := &inventory.Reading{Node: recovered.Node, At: noon.Add(time.Minute), State: new(*recovered.State)}
 		back.State.Log.Value.Lines = slices.Concat(back.State.Log.Value.Lines, c.logGains)
 		var a Assistant
-		a.store([]*actions.Reading{recovered, lost})
+		a.store([]*inventory.Reading{recovered, lost})
 		if a.readings[lost.Node].Recovered != nil {
 			t.Errorf("%s: the position counts while its host cannot be read", name)
 		}
-		if a.store([]*actions.Reading{back}); (a.readings[back.Node].Recovered != nil) != c.kept {
+		if a.store([]*inventory.Reading{back}); (a.readings[back.Node].Recovered != nil) != c.kept {
 			t.Errorf("%s: want the position kept: %v", name, c.kept)
 		}
 	}

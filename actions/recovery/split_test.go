@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -210,9 +210,9 @@ func TestATakeoverNamesWhoDecidedAndWhen(t *testing.T) {
 	for keep, want := range map[string]bool{"": true, "db1:3306": false} {
 		w := loserStopped()
 		w.Choices.Keep = keep
-		w.Logs["db1:3306"].Notes = []notes.Note{
-			{At: noon, GivenUp: &notes.GivenUp{Nodes: [][]string{{"db3"}}, By: "alice@ws"}},
-			{At: noon.Add(-time.Hour), GivenUp: &notes.GivenUp{Nodes: [][]string{{"db3"}}, By: "bob@ws"}},
+		w.Logs["db1:3306"].Notes = []hostnotes.Note{
+			{At: noon, GivenUp: &hostnotes.GivenUp{Nodes: [][]string{{"db3"}}, By: "alice@ws"}},
+			{At: noon.Add(-time.Hour), GivenUp: &hostnotes.GivenUp{Nodes: [][]string{{"db3"}}, By: "bob@ws"}},
 		}
 		title := w.next().Title
 		named := strings.Contains(title, "alice@ws") && strings.Contains(title, noon.Local().Format(time.DateTime))

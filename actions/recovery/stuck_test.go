@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -18,7 +19,7 @@ func TestAServerThatIgnoresTheOrderToBePrimaryIsStopped(t *testing.T) {
 	expect(t, "first", m, "no-primary act make-primary db2")
 	a.Ended(m, actions.Result{Stage: actions.NotYet}, nil)
 	for i := range 3 {
-		a.store([]*actions.Reading{w.running(i + 1)})
+		a.store([]*inventory.Reading{w.running(i + 1)})
 	}
 	m = a.Next()
 	if expect(t, "it changed nothing", m, "no-primary act service-stop db2"); len(m.Covers) != 2 {
@@ -59,15 +60,15 @@ func TestAScriptThatOutlastsItsJoinerIsNoIST(t *testing.T) {
 
 func TestADonorThatSendsNothingIsFoundOut(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(donor *actions.Reading, transfer *model.Transfer)
+		change func(donor *inventory.Reading, transfer *model.Transfer)
 		want   string
 	}{
-		"no script runs there":       {func(*actions.Reading, *model.Transfer) {}, "joining act service-stop db3"},
-		"a script runs there":        {func(r *actions.Reading, _ *model.Transfer) { r.State.Server.Value.Scripts = []string{"71"} }, "joining watch"},
-		"it has just begun":          {func(_ *actions.Reading, t *model.Transfer) { t.Since = noon.Add(-5 * time.Second) }, "joining watch"},
-		"an IST needs no script":     {func(_ *actions.Reading, t *model.Transfer) { t.Kind = model.IST }, "joining watch"},
-		"it may be an IST":           {func(_ *actions.Reading, t *model.Transfer) { t.Kind = "" }, "joining watch"},
-		"it was not looked at since": {func(r *actions.Reading, _ *model.Transfer) { r.At = noon.Add(-10 * time.Minute) }, "joining ask read"},
+		"no script runs there":       {func(*inventory.Reading, *model.Transfer) {}, "joining act service-stop db3"},
+		"a script runs there":        {func(r *inventory.Reading, _ *model.Transfer) { r.State.Server.Value.Scripts = []string{"71"} }, "joining watch"},
+		"it has just begun":          {func(_ *inventory.Reading, t *model.Transfer) { t.Since = noon.Add(-5 * time.Second) }, "joining watch"},
+		"an IST needs no script":     {func(_ *inventory.Reading, t *model.Transfer) { t.Kind = model.IST }, "joining watch"},
+		"it may be an IST":           {func(_ *inventory.Reading, t *model.Transfer) { t.Kind = "" }, "joining watch"},
+		"it was not looked at since": {func(r *inventory.Reading, _ *model.Transfer) { r.At = noon.Add(-10 * time.Minute) }, "joining ask read"},
 	} {
 		w := oneStopped()
 		w.status(1, "wsrep_local_state", "2")

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -21,7 +21,7 @@ type transfer struct {
 	planner
 	reach    *reach
 	snapshot *model.Snapshot
-	logs     map[string]*apart.Log
+	logs     map[string]*splitbrain.Log
 }
 
 func newTransfer(w *world) *transfer { return &transfer{w.members, w, w.reach, w.Snapshot, w.Logs} }
@@ -119,7 +119,7 @@ func seesNoJoiner(peer, donor *node, servers int) bool {
 }
 
 // killScripts returns the commands that end the transfer scripts on a donor's host.
-func killScripts(n *node, r *actions.Reading) (out []steps.ManualCommand) {
+func killScripts(n *node, r *inventory.Reading) (out []steps.ManualCommand) {
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() {
 		return nil
 	}
@@ -236,7 +236,7 @@ func (x *transfer) watchTransfer(t *model.Transfer) *steps.Move {
 // warnOverwrite adds what a joiner loses if its group was bootstrapped without it, and offers to stop it while its data
 // is not yet replaced.
 func (x *transfer) warnOverwrite(t *model.Transfer, m *steps.Move) {
-	f := apart.Founded(x.snapshot, x.logs)
+	f := splitbrain.Founded(x.snapshot, x.logs)
 	if f == nil {
 		return
 	}
@@ -308,7 +308,7 @@ func stuckDonor(w *world) *steps.Move {
 const strayPollInterval = 5 * time.Second
 
 // strayScripts returns the PIDs of transfer scripts on a host whose server is stopped.
-func strayScripts(r *actions.Reading) []string {
+func strayScripts(r *inventory.Reading) []string {
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || r.State.Server.Value.Running {
 		return nil
 	}

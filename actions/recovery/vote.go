@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
 )
 
 // comparisonLimit is how long a recovery waits for the tables of a vote. Larger ones are left to galeratop verify.
@@ -18,12 +18,12 @@ const comparisonLimit = 15 * time.Second
 
 // afterVote is a vote, and the last comparison of its tables on the nodes that stayed.
 type afterVote struct {
-	apart.Vote
+	splitbrain.Vote
 	compared comparison
 }
 
 type comparison struct {
-	of      apart.Vote
+	of      splitbrain.Vote
 	nodes   []string       // IDs
 	verdict verify.Verdict // "" while it runs
 	why     string         // for NotCompared

@@ -5,25 +5,25 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/verify"
 )
 
 // voted adds a vote on some tables, and their comparison on db1 and db2.
 func (t fixture) voted(verdict verify.Verdict, tables ...string) {
-	t.vote.Vote = apart.Vote{At: noon.Add(-time.Minute), Tables: tables}
+	t.vote.Vote = splitbrain.Vote{At: noon.Add(-time.Minute), Tables: tables}
 	t.vote.compared = comparison{of: t.vote.Vote, nodes: []string{"db1:3306", "db2:3306"}, verdict: verdict}
 }
 
 func TestTheTableOfAVoteComesFromTheLogOfWhoeverFailed(t *testing.T) {
 	const failed = " 2 [ERROR] Slave SQL: Could not execute Update_rows_v1 event on table "
-	logs := map[string]*apart.Log{
-		"db1": apart.ParseLog("2026-11-23 10:00:00"+failed+"shop.old; x\n2026-11-23 11:59:00"+failed+"shop.pages; x\n",
+	logs := map[string]*splitbrain.Log{
+		"db1": splitbrain.ParseLog("2026-11-23 10:00:00"+failed+"shop.old; x\n2026-11-23 11:59:00"+failed+"shop.pages; x\n",
 			time.UTC),
-		"db3": apart.ParseLog("2026-11-23 11:59:01 2 [ERROR] "+appliedAlone+"\n", time.UTC),
+		"db3": splitbrain.ParseLog("2026-11-23 11:59:01 2 [ERROR] "+appliedAlone+"\n", time.UTC),
 	}
-	if v := (apart.Vote{}).With(logs, noon); v.At.IsZero() || !slices.Equal(v.Tables, []string{"shop.pages"}) {
+	if v := (splitbrain.Vote{}).With(logs, noon); v.At.IsZero() || !slices.Equal(v.Tables, []string{"shop.pages"}) {
 		t.Errorf("want a vote on shop.pages, got %+v", v)
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -62,17 +62,17 @@ var (
 )
 
 // loggedLast reports whether the log has a line of one kind, and none of the others after it.
-func loggedLast(r *actions.Reading, kind *regexp.Regexp, others ...*regexp.Regexp) bool {
+func loggedLast(r *inventory.Reading, kind *regexp.Regexp, others ...*regexp.Regexp) bool {
 	return r.State.LastLogged(kind, others...) != ""
 }
 
 // recovers reports whether a server is in its crash recovery, which a stop would make start over.
-func recovers(r *actions.Reading) bool {
+func recovers(r *inventory.Reading) bool {
 	server := &r.State.Server.Value
 	return server.Running && !server.Frozen && (server.Recovering || loggedLast(r, recoveryLine, groupLine, endLine))
 }
 
-func transfers(r *actions.Reading) bool { return len(r.State.Server.Value.Scripts) > 0 }
+func transfers(r *inventory.Reading) bool { return len(r.State.Server.Value.Scripts) > 0 }
 
 func (n *node) recovers() bool { return n.state == unresponsive && recovers(n.reading) }
 

@@ -12,8 +12,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
@@ -23,7 +24,7 @@ import (
 // the steps, which it does once the cluster's name was typed here.
 type Assistant struct {
 	Runner  *actions.Runner
-	Hosts   *actions.Hosts
+	Hosts   *inventory.Hosts
 	Audit   *actions.Audit
 	Session actions.Session
 	Clock   func() time.Time // nil: time.Now
@@ -32,17 +33,17 @@ type Assistant struct {
 
 	readMutex sync.Mutex // serialises host reads
 	mutex     sync.Mutex
-	readings  []*actions.Reading // the latest host readings
-	at        time.Time          // of the view
-	view      *View              // nil until the first poll
-	viewErr   error              // why the view could not be refreshed
-	proc      *actions.Procedure // nil until the write rates are known
-	begun     bool               // it is in the journal
-	leads     bool               // this console runs its steps
-	confirmed string             // ID of the procedure for which the cluster's name was typed here
-	ran       bool               // it has run one
-	mended    string             // see View
-	declared  []string           // likewise
+	readings  []*inventory.Reading // the latest host readings
+	at        time.Time            // of the view
+	view      *View                // nil until the first poll
+	viewErr   error                // why the view could not be refreshed
+	proc      *actions.Procedure   // nil until the write rates are known
+	begun     bool                 // it is in the journal
+	leads     bool                 // this console runs its steps
+	confirmed string               // ID of the procedure for which the cluster's name was typed here
+	ran       bool                 // it has run one
+	mended    string               // see View
+	declared  []string             // likewise
 	watch     stopwatch
 	claims    []*host.Lock // held on the hosts while it leads
 	unshared  atomic.Bool  // no host has taken the last note
@@ -144,8 +145,8 @@ func (a *Assistant) Refresh(ctx context.Context) {
 }
 
 // readHosts reads all hosts, reusing the readings that are still valid.
-func (a *Assistant) readHosts(ctx context.Context, s *model.Snapshot, cached []*actions.Reading) []*actions.Reading {
-	out := make([]*actions.Reading, len(s.Nodes))
+func (a *Assistant) readHosts(ctx context.Context, s *model.Snapshot, cached []*inventory.Reading) []*inventory.Reading {
+	out := make([]*inventory.Reading, len(s.Nodes))
 	var all safe.Group
 	for i, n := range s.Nodes {
 		all.Go(func() { out[i] = a.readHost(ctx, n, cached) })
@@ -164,8 +165,8 @@ func (a *Assistant) readJournal(v *View) (err error) {
 }
 
 // readHost returns a current reading of a node's host, running as few commands as it can.
-func (a *Assistant) readHost(ctx context.Context, n *model.Node, cached []*actions.Reading) *actions.Reading {
-	i := slices.IndexFunc(cached, func(r *actions.Reading) bool { return r.Node == n.ID && r.At.After(n.Since) })
+func (a *Assistant) readHost(ctx context.Context, n *model.Node, cached []*inventory.Reading) *inventory.Reading {
+	i := slices.IndexFunc(cached, func(r *inventory.Reading) bool { return r.Node == n.ID && r.At.After(n.Since) })
 	if i < 0 {
 		return a.Hosts.Inspect(ctx, n, a.now)
 	}
@@ -393,7 +394,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 // Ended notes the run on the hosts, and drops the cached readings.
 //
 //nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
-func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) {
+func (a *Assistant) Ended(*steps.Move, actions.Result, []*inventory.Reading) {
 	a.mutex.Lock()
 	p := a.proc
 	a.mutex.Unlock()

@@ -11,8 +11,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -81,12 +82,12 @@ func TestTheHostOfAStoppedNodeIsPolledCheaply(t *testing.T) {
 		c.Until("db2 is down", func(s *model.Snapshot) bool { return s.Node(id).Link == model.LinkDown })
 		a := &Assistant{
 			Runner: c.Runner, Audit: c.Options.Audit,
-			Hosts: &actions.Hosts{Name: sim.HostOf, Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: count}},
+			Hosts: &inventory.Hosts{Name: sim.HostOf, Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: count}},
 		}
 		poll := func() *host.State {
 			time.Sleep(pollInterval) // on synctest's clock
 			a.Refresh(t.Context())
-			return a.readings[slices.IndexFunc(a.readings, func(r *actions.Reading) bool { return r.Node == id })].State
+			return a.readings[slices.IndexFunc(a.readings, func(r *inventory.Reading) bool { return r.Node == id })].State
 		}
 		for range time.Minute / pollInterval {
 			poll()

@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -71,7 +72,7 @@ func (a *Assistant) share(ctx context.Context, p actions.Procedure) {
 	runs := slices.DeleteFunc(h.Runs, func(r actions.PastRun) bool { return r.Part != p.ID })
 	text, _ := json.Marshal(actions.History{Procedures: []actions.Procedure{p}, Runs: runs[max(0, len(runs)-1):]})
 	up := model.NodesWhere(a.Runner.Latest().Members().Nodes, (*model.Node).Up)
-	err = a.Hosts.LeaveNotes(ctx, up, func(*model.Node) notes.Note { return notes.Note{At: a.now(), Journal: text} })
+	err = a.Hosts.LeaveNotes(ctx, up, func(*model.Node) hostnotes.Note { return hostnotes.Note{At: a.now(), Journal: text} })
 	a.unshared.Store(err != nil)
 }
 
@@ -85,7 +86,7 @@ func (a *Assistant) shareRun(ctx context.Context, p actions.Procedure) {
 }
 
 // history returns the journal, with what colleagues have noted on the hosts.
-func (a *Assistant) history(readings []*actions.Reading) (*actions.History, error) {
+func (a *Assistant) history(readings []*inventory.Reading) (*actions.History, error) {
 	h, err := a.Audit.History(a.cluster())
 	if err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func mergeHistory(h, theirs *actions.History) {
 }
 
 // ledElsewhere fails while somebody leads a restart that this machine's journal does not have.
-func (a *Assistant) ledElsewhere(readings []*actions.Reading) error {
+func (a *Assistant) ledElsewhere(readings []*inventory.Reading) error {
 	own, err := a.Audit.History(a.cluster())
 	if err != nil || Open(own) != nil {
 		return err

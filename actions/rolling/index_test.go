@@ -10,8 +10,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/catalog"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
@@ -26,7 +27,7 @@ var byA = ddl.IndexChange{
 func indexFixture(t *testing.T) *fixture {
 	t.Helper()
 	s := newFixture()
-	s.Hosts = &actions.Hosts{}
+	s.Hosts = &inventory.Hosts{}
 	s.procedure.Kind, s.order.Index = alter.Procedure, &alter.Order{IndexChange: byA}
 	for _, n := range s.Snapshot.Nodes {
 		table, err := ddl.ParseTable("shop", "CREATE TABLE t (id int NOT NULL, a int, PRIMARY KEY (id)) ENGINE=InnoDB")

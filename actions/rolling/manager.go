@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -14,8 +15,8 @@ import (
 // managed returns the members, with their managers as of the latest readings.
 func (v *View) managed(s *model.Snapshot) *model.Snapshot {
 	with := *s.Members()
-	with.Nodes = actions.WithManagers(with.Nodes, func(id string) *actions.Reading {
-		if i := slices.IndexFunc(v.Readings, func(r *actions.Reading) bool { return r.Node == id }); i >= 0 {
+	with.Nodes = actions.WithManagers(with.Nodes, func(id string) *inventory.Reading {
+		if i := slices.IndexFunc(v.Readings, func(r *inventory.Reading) bool { return r.Node == id }); i >= 0 {
 			return v.Readings[i]
 		}
 		return nil

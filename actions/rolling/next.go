@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
@@ -78,11 +79,11 @@ type View struct {
 	Session  actions.Session
 	History  *actions.History // of the journal
 	Now      time.Time
-	Hosts    *actions.Hosts
-	Readings []*actions.Reading
+	Hosts    *inventory.Hosts
+	Readings []*inventory.Reading
 	Others   *actions.Others
 	Attempts map[string]*actions.Attempt // the runner's
-	Logs     map[string]*apart.Log       // the runner's
+	Logs     map[string]*splitbrain.Log  // the runner's
 	Mended   string                      // ID of the failed start after which the operator said to continue
 	Declared []string                    // the phrases that the operator has typed
 
@@ -306,7 +307,7 @@ func (t *progress) bringUp() Move {
 
 // mayNeedSST reports whether the stopped node may get an SST. Without a position, its start runs only for an IST.
 func (t *progress) mayNeedSST() bool {
-	return slices.ContainsFunc(t.Readings, func(r *actions.Reading) bool {
+	return slices.ContainsFunc(t.Readings, func(r *inventory.Reading) bool {
 		if r.Node != t.node.ID {
 			return false
 		}

@@ -12,9 +12,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -35,7 +36,7 @@ func newFixture() *fixture {
 	s := &model.Snapshot{Tick: 1, At: noon, Interval: time.Second, Cluster: "shop"}
 	v := &View{
 		Snapshot: s, Session: actions.Session{Cluster: "shop"}, History: &actions.History{}, Now: noon,
-		Hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}, Custom: map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}},
+		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}, Custom: map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}},
 	}
 	for i, name := range []string{"db1", "db2", "db3"} {
 		n := &model.Node{
@@ -65,7 +66,7 @@ func newFixture() *fixture {
 			"wsrep_desync": "OFF", "wsrep_reject_queries": "NONE", "wsrep_provider_options": "pc.weight = 1",
 		}}
 		s.Nodes = append(s.Nodes, n)
-		v.Readings = append(v.Readings, &actions.Reading{
+		v.Readings = append(v.Readings, &inventory.Reading{
 			Node: n.ID, At: noon, Flavour: model.FlavourMariaDB,
 			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Custom: v.Hosts.Custom},
 			State: &host.State{
@@ -234,7 +235,7 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 		"the host is out of reach": {
 			func(s *fixture) { s.Readings[2].Err = errors.New("timeout") }, Refused, "", "host-unreachable: db3 timeout",
 		},
-		"no host can be reached": {func(s *fixture) { s.Hosts = &actions.Hosts{} }, Refused, "", "no-host-command: db3 db2 db1"},
+		"no host can be reached": {func(s *fixture) { s.Hosts = &inventory.Hosts{} }, Refused, "", "no-host-command: db3 db2 db1"},
 		"two later ones fail": {func(s *fixture) {
 			s.Readings[0].State.OneWay, s.Readings[1].Err = "--rm", errors.New("timeout")
 		}, Refused, "", "host-unreachable: db2 timeout db1 --rm"},

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 )
@@ -126,7 +126,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		describeDrain(out, s, o)
 		out.Will = slices.Concat(linkEffects(s), out.Will, describeOrder(o))
 		if a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
-			out.Will = append(out.Will, "A colleague can take over, through "+notes.File+" on the hosts.")
+			out.Will = append(out.Will, "A colleague can take over, through "+hostnotes.File+" on the hosts.")
 		}
 	}
 	if m.Kind != Act {

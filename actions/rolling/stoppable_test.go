@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -38,7 +39,7 @@ func TestANodeMayBeStoppedOnlyWhenItsTurnCouldBegin(t *testing.T) {
 		code   string
 	}{
 		"all is well":             {func(*fixture) {}, ""},
-		"no host can be read":     {func(s *fixture) { s.Hosts, s.Readings = &actions.Hosts{}, nil }, ""},
+		"no host can be read":     {func(s *fixture) { s.Hosts, s.Readings = &inventory.Hosts{}, nil }, ""},
 		"a replica is no member":  {func(s *fixture) { s.replica("db3") }, ""},
 		"another is down":         {func(s *fixture) { s.Snapshot.Nodes[0].Link = model.LinkDown }, "unreachable"},
 		"it is down itself":       {(*fixture).stop, "unreachable"},

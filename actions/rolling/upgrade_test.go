@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -35,7 +36,7 @@ func failingUpgrade(t *testing.T) *Assistant {
 		}
 		return exit, err
 	}
-	hosts := &actions.Hosts{
+	hosts := &inventory.Hosts{
 		Name: sim.HostOf, Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: run},
 		Custom: map[host.Operation][]string{host.Upgrade: {"patch-db"}},
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 

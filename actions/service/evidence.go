@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/evidence"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
@@ -66,7 +66,9 @@ func (w *hostWork) saveEvidence(ctx context.Context) (note string) {
 	var err error
 	var writing statefile.Errand
 	switch {
-	case !writing.Do(time.Second, func() { path, err = evidence.Save(evidence.Dir(w.run.Runner.Options.Audit.Path), record) }):
+	case !writing.Do(time.Second, func() {
+		path, err = errorlog.SaveEvidence(errorlog.EvidenceDir(w.run.Runner.Options.Audit.Path), record)
+	}):
 		return "The evidence was not saved in time."
 	case err != nil:
 		return humanize.Join("The evidence was not saved.", err.Error())
@@ -75,14 +77,14 @@ func (w *hostWork) saveEvidence(ctx context.Context) (note string) {
 }
 
 // readEvidence reads all parts at once, and returns those that have come in time.
-func (w *hostWork) readEvidence(ctx context.Context) *evidence.Record {
+func (w *hostWork) readEvidence(ctx context.Context) *errorlog.Evidence {
 	ctx, cancel := context.WithTimeout(ctx, evidenceTime)
 	defer cancel()
-	r := &evidence.Record{Cluster: w.run.Plan.Cluster, Node: w.node.Name, At: w.run.Runner.Options.Clock()}
+	r := &errorlog.Evidence{Cluster: w.run.Plan.Cluster, Node: w.node.Name, At: w.run.Runner.Options.Clock()}
 	if s := w.node.Sample; s != nil {
-		r.ProcessesAt, r.Processes = s.At, s.Processes.Rows[:min(len(s.Processes.Rows), evidence.MostProcesses)]
+		r.ProcessesAt, r.Processes = s.At, s.Processes.Rows[:min(len(s.Processes.Rows), errorlog.MostProcesses)]
 	}
-	type reader func(context.Context) (keep func(*evidence.Record), err error)
+	type reader func(context.Context) (keep func(*errorlog.Evidence), err error)
 	var all safe.Group
 	var mutex sync.Mutex
 	for what, read := range map[string]reader{
@@ -121,9 +123,9 @@ func within[T any](ctx context.Context, read func(context.Context) (T, error)) (
 }
 
 // dial opens a connection of its own, since either statement may hang.
-func (w *hostWork) dial(ctx context.Context) (*ask.Session, error) {
+func (w *hostWork) dial(ctx context.Context) (*db.Session, error) {
 	last := cmp.Or(w.node.Sample, &model.Sample{}).Server
-	s, err := ask.Dial(ctx, w.run.Runner.Options.Driver, w.node.Address, last.SparePort)
+	s, err := db.Dial(ctx, w.run.Runner.Options.Driver, w.node.Address, last.SparePort)
 	if err == nil && last.UUID != "" && s.Server.UUID != last.UUID {
 		s.Close()
 		return nil, errors.New("another server answers at its address")
@@ -131,37 +133,37 @@ func (w *hostWork) dial(ctx context.Context) (*ask.Session, error) {
 	return s, err
 }
 
-func (w *hostWork) readProcesses(ctx context.Context) (func(*evidence.Record), error) {
+func (w *hostWork) readProcesses(ctx context.Context) (func(*errorlog.Evidence), error) {
 	s, err := w.dial(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
 	sample := model.Sample{Server: s.Server}
-	err = s.AskAll(ctx, ask.Processes, &sample, evidence.MostProcesses)
-	return func(r *evidence.Record) { r.ProcessesAt, r.Processes = r.At, sample.Processes.Rows }, err
+	err = s.AskAll(ctx, db.Processes, &sample, errorlog.MostProcesses)
+	return func(r *errorlog.Evidence) { r.ProcessesAt, r.Processes = r.At, sample.Processes.Rows }, err
 }
 
-func (w *hostWork) readInnoDB(ctx context.Context) (func(*evidence.Record), error) {
+func (w *hostWork) readInnoDB(ctx context.Context) (func(*errorlog.Evidence), error) {
 	s, err := w.dial(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
 	var lines []string
-	err = s.Rows(ctx, "SHOW ENGINE INNODB STATUS", 1, func(row ask.Row) { lines = evidence.Lines(strings.Clone(row.Raw(len(row) - 1))) })
-	return func(r *evidence.Record) { r.InnoDB = lines }, err
+	err = s.Rows(ctx, "SHOW ENGINE INNODB STATUS", 1, func(row db.Row) { lines = errorlog.EvidenceLines(strings.Clone(row.Raw(len(row) - 1))) })
+	return func(r *errorlog.Evidence) { r.InnoDB = lines }, err
 }
 
-func (w *hostWork) readThreads(ctx context.Context) (func(*evidence.Record), error) {
+func (w *hostWork) readThreads(ctx context.Context) (func(*errorlog.Evidence), error) {
 	text, err := host.ReadThreads(ctx, w.hosts.Transport, w.host, w.state().Server.Value.PID)
-	return func(r *evidence.Record) { r.Threads = evidence.Lines(text) }, err
+	return func(r *errorlog.Evidence) { r.Threads = errorlog.EvidenceLines(text) }, err
 }
 
-func (w *hostWork) readLog(ctx context.Context) (func(*evidence.Record), error) {
+func (w *hostWork) readLog(ctx context.Context) (func(*errorlog.Evidence), error) {
 	log, err := w.hosts.LogTail(ctx, w.node)
 	if err != nil {
 		return nil, err
 	}
-	return func(r *evidence.Record) { r.Log = evidence.LogLines(log.Text, log.Zone) }, nil
+	return func(r *errorlog.Evidence) { r.Log = errorlog.EvidenceLogLines(log.Text, log.Zone) }, nil
 }

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/internal/startup"
-	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/server/grouptls"
+	"github.com/galeratop/galeratop/collector/grouptls"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -57,7 +56,7 @@ func (c *hostCase) startFacts(before ...change) *preflight.Facts {
 	f.Around.At, f.Around.Build = c.At, r.Build()
 	f.Around.Build.Flavour = cmp.Or(r.Installed.Flavour, r.Flavour)
 	if f.Around.Remote {
-		f.Peers = startup.ListedPeers(f.Options.Value.Values, func(member string) bool { return c.isOwn(member, f) })
+		f.Peers = preflight.ListedPeers(f.Options.Value.Values, func(member string) bool { return c.isOwn(member, f) })
 		for i := range f.Peers {
 			f.Peers[i].Answer = c.answerOf(f.Peers[i].Address)
 		}
@@ -72,7 +71,7 @@ func (c *hostCase) startFacts(before ...change) *preflight.Facts {
 }
 
 // hostFacts returns a copy of what a reading knows about a start. r may be nil.
-func hostFacts(r *actions.Reading) *preflight.Facts {
+func hostFacts(r *inventory.Reading) *preflight.Facts {
 	const unread = "it was not read"
 	if r != nil && r.Start != nil {
 		f, around := *r.Start, *r.Start.Around

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -17,8 +18,8 @@ const groupHistory = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 // machines is a cluster with readings of its hosts.
 type machines struct {
 	actiontest.World
-	hosts    *actions.Hosts
-	readings []*actions.Reading
+	hosts    *inventory.Hosts
+	readings []*inventory.Reading
 	losers   []string
 	others   *actions.Others
 	declared []string
@@ -27,9 +28,9 @@ type machines struct {
 
 // newMachines is a healthy group whose servers run.
 func newMachines() *machines {
-	m := &machines{World: actiontest.Group(model.FlavourMariaDB), hosts: &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
+	m := &machines{World: actiontest.Group(model.FlavourMariaDB), hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
 	for i, n := range m.Nodes {
-		m.readings = append(m.readings, &actions.Reading{
+		m.readings = append(m.readings, &inventory.Reading{
 			Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB,
 			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Unit: "mariadb"},
 			State: &host.State{

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -13,11 +13,11 @@ import (
 
 // Forecast predicts how a node would join: from the reading of its host if it is stopped, or else from its live position.
 // Plans, and the steps that introduce them, all use this one.
-func Forecast(s *model.Snapshot, n *model.Node, r *actions.Reading) galera.JoinForecast {
+func Forecast(s *model.Snapshot, n *model.Node, r *inventory.Reading) galera.JoinForecast {
 	return galera.ForecastJoin(s, joinerOf(n, r), galera.GroupRate(s))
 }
 
-func joinerOf(n *model.Node, r *actions.Reading) galera.Joiner {
+func joinerOf(n *model.Node, r *inventory.Reading) galera.Joiner {
 	j := galera.JoinerOf(n)
 	options := r.State.Options.Value.Values
 	if server := r.State.Server; server.Known() && !server.Value.Running {
@@ -33,7 +33,7 @@ func joinerOf(n *model.Node, r *actions.Reading) galera.Joiner {
 }
 
 // whyBlank returns why a stopped server offers no position when it starts, or "".
-func whyBlank(r *actions.Reading) string {
+func whyBlank(r *inventory.Reading) string {
 	g := &r.State.Grastate
 	switch {
 	case r.IncompleteSST():

@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -130,7 +131,7 @@ func TestANodeThatIsGivenUpIsHeldFromItsStopUntilItsSST(t *testing.T) {
 			p, _ = actions.Declare(c.Latest(), c.Options.Session, p, w.Words)
 		}
 		result, _ := c.RunPlan(p)
-		held := func(r *actions.Reading) bool { return r.Node == o.Node && r.State.Hold != "" }
+		held := func(r *inventory.Reading) bool { return r.Node == o.Node && r.State.Hold != "" }
 		if result.Stage != actions.Done || slices.ContainsFunc(order(c, "db2", Stop).Readings, held) {
 			t.Errorf("%+v", result)
 		}

@@ -5,8 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/reason"
-	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -43,8 +42,8 @@ func mayStart(before ...change) hostCheck {
 	return func(c *hostCase) actions.Check {
 		f := c.startFacts(before...)
 		v := preflight.Decide(f)
-		if v.Reason == reason.OtherName { // the plan may remove the grastate.dat that shows whose server it is
-			if now := preflight.Decide(c.startFacts()); now.Reason == reason.OtherCluster {
+		if v.Reason == preflight.ReasonOtherName { // the plan may remove the grastate.dat that shows whose server it is
+			if now := preflight.Decide(c.startFacts()); now.Reason == preflight.ReasonOtherCluster {
 				v = now
 			}
 		}
@@ -75,9 +74,9 @@ func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 	case v.Code >= preflight.CodeDown, v.Reason == preflight.ReasonDiverged,
 		v.Kind == preflight.Bootstrap && !bootstrapping:
 		return actions.Failed
-	case v.Reason == reason.MemberExpired: // even if other members would let it in
+	case v.Reason == preflight.ReasonMemberExpired: // even if other members would let it in
 		return actions.Failed
-	case v.Code == preflight.CodeUnknown, v.RoomUnknown, v.Reason == reason.MemberListens:
+	case v.Code == preflight.CodeUnknown, v.RoomUnknown, v.Reason == preflight.ReasonMemberListens:
 		return actions.Unknown
 	}
 	return actions.Met
@@ -85,22 +84,22 @@ func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 
 // refusalCodes has the reasons whose refusal has another name.
 var refusalCodes = map[string]string{
-	reason.OthersAlive: CodeWouldBootstrap, reason.MembersUnknown: CodeWouldBootstrap, reason.LeftLast: CodeWouldBootstrap,
-	reason.Behind: CodeWouldBootstrap, reason.NoData: CodeWouldBootstrap, reason.PositionUnknown: CodeWouldBootstrap,
-	reason.LostSide: CodeWouldBootstrap,
+	preflight.ReasonOthersAlive: CodeWouldBootstrap, preflight.ReasonMembersUnknown: CodeWouldBootstrap, preflight.ReasonLeftLast: CodeWouldBootstrap,
+	preflight.ReasonBehind: CodeWouldBootstrap, preflight.ReasonNoData: CodeWouldBootstrap, preflight.ReasonPositionUnknown: CodeWouldBootstrap,
+	preflight.ReasonLostSide: CodeWouldBootstrap,
 
-	reason.AllDown: CodeNoPrimary, reason.SavedView: CodeNoPrimary, reason.NoMembers: CodeNoPrimary,
-	reason.MemberUnreachable: CodeNoPrimary, reason.MemberListens: CodeNoPrimary,
+	preflight.ReasonAllDown: CodeNoPrimary, preflight.ReasonSavedView: CodeNoPrimary, preflight.ReasonNoMembers: CodeNoPrimary,
+	preflight.ReasonMemberUnreachable: CodeNoPrimary, preflight.ReasonMemberListens: CodeNoPrimary,
 
-	reason.Forecast: CodeCannotJoin, reason.OtherName: "wrong-cluster-name", reason.MemberExpired: "certificate-expired",
-	reason.NoRoom: "no-room-for-sst",
+	preflight.ReasonForecast: CodeCannotJoin, preflight.ReasonOtherName: "wrong-cluster-name", preflight.ReasonMemberExpired: "certificate-expired",
+	preflight.ReasonNoRoom: "no-room-for-sst",
 }
 
 func refusalCode(v *preflight.Verdict, bootstrapping bool) string {
 	switch {
-	case v.Reason == reason.NotSafe && !bootstrapping:
+	case v.Reason == preflight.ReasonNotSafe && !bootstrapping:
 		return CodeWouldBootstrap
-	case v.Reason == reason.Forecast && v.RoomUnknown:
+	case v.Reason == preflight.ReasonForecast && v.RoomUnknown:
 		return "donor-size-unknown"
 	}
 	return cmp.Or(refusalCodes[v.Reason], v.Reason)

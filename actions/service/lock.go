@@ -8,8 +8,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/internal/startup"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -50,7 +51,7 @@ func (c *hostCase) lockHolder() *actions.Check {
 }
 
 // whyNoLock returns why a node's data directory cannot be locked, or nil.
-func whyNoLock(r *actions.Reading) error {
+func whyNoLock(r *inventory.Reading) error {
 	if why := r.State.Leftovers.Unknown; why != "" && r.NoLock == nil {
 		return errors.New(why) // it could not be listed, and flock would create a file of that name
 	}
@@ -84,7 +85,7 @@ func lock(ctx context.Context, r *actions.Run, subject *hostSubject) error {
 		name, facts := hosts.Of(n)
 		what := subject.row.id
 		if n == c.node && subject.row.does.Elects() && subject.row.starts() {
-			what = startup.BootstrapHere
+			what = preflight.BootstrapHere
 		}
 		taken, err := host.TakeLock(ctx, hosts.Transport, name, facts, reading.State.DataDir.Value.Path, what)
 		switch {
@@ -116,7 +117,7 @@ func (h *hostSubject) keep(node string, l *host.Lock) {
 
 // withoutOwnLock returns a reading without a holder if the run has that lock: any other is only trying. The caller
 // holds the mutex.
-func (h *hostSubject) withoutOwnLock(r *actions.Reading) *actions.Reading {
+func (h *hostSubject) withoutOwnLock(r *inventory.Reading) *inventory.Reading {
 	if own := h.locks[r.Node]; own == nil || !own.Held() || r.State == nil {
 		return r
 	}

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/statefile"
-	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -227,7 +227,7 @@ func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.
 	options := &w.run.Runner.Options
 	saved.Stayed = w.stayedBehind(ctx, kept)
 	if kept.Up() {
-		if session, err := ask.Dial(ctx, options.Driver, kept.Address, kept.Sample.Server.SparePort); err == nil {
+		if session, err := db.Dial(ctx, options.Driver, kept.Address, kept.Sample.Server.SparePort); err == nil {
 			_ = saved.Define(ctx, session) // salvage says which are missing, and can read them later
 			session.Close()
 		}

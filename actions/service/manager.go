@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -29,7 +30,7 @@ func TaskOf(id string) playbook.Task { return managedWays[id].task }
 
 // ManagerCheck returns whether the managers let an operation run; ok is false if there is none that could object. nodes
 // are from actions.WithManagers. Whatever leads to a bootstrap concerns the managers of all nodes.
-func ManagerCheck(id, node string, nodes []*model.Node, hosts *actions.Hosts) (c actions.Check, ok bool) {
+func ManagerCheck(id, node string, nodes []*model.Node, hosts *inventory.Hosts) (c actions.Check, ok bool) {
 	way := managedWays[id]
 	if way.task != playbook.Force {
 		nodes = slices.DeleteFunc(slices.Clone(nodes), func(n *model.Node) bool { return n.ID != node })
@@ -47,7 +48,7 @@ func ManagerCheck(id, node string, nodes []*model.Node, hosts *actions.Hosts) (c
 	})
 }
 
-func configured(hosts *actions.Hosts, op host.Operation) bool {
+func configured(hosts *inventory.Hosts, op host.Operation) bool {
 	if op == host.Restart && configured(hosts, host.Stop) && configured(hosts, host.Start) {
 		return true
 	}

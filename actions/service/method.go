@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/sst"
-	"github.com/galeratop/galeratop/internal/server/sudoers"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/sudoers"
 )
 
 // hasMethod reports whether our option is in effect, and no other that would be removed with it.

@@ -8,8 +8,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
@@ -33,10 +34,10 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 
 func newSubject(s *model.Snapshot, row *hostRow, o actions.HostOrder) *hostSubject {
 	subject := &hostSubject{
-		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*actions.Reading{},
+		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*inventory.Reading{},
 		locks: map[string]*host.Lock{}, outside: outsiders(s, row, o.Node),
 	}
-	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *actions.Reading) int { return a.At.Compare(b.At) })...)
+	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *inventory.Reading) int { return a.At.Compare(b.At) })...)
 	subject.initial = subject.readings[o.Node]
 	return subject
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -119,7 +120,7 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 	if got := m.plan(actions.Session{}, Start).RefusalCode(); got != "reading-stale" {
 		t.Error(got)
 	}
-	m.readings = append(m.readings, &actions.Reading{Node: "db1", At: actiontest.Noon, Flavour: model.FlavourMariaDB, State: m.state(1), Service: m.readings[0].Service})
+	m.readings = append(m.readings, &inventory.Reading{Node: "db1", At: actiontest.Noon, Flavour: model.FlavourMariaDB, State: m.state(1), Service: m.readings[0].Service})
 	if got := m.plan(actions.Session{}, Start).Refusal(); got != "" {
 		t.Error(got)
 	}

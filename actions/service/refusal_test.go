@@ -6,7 +6,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -23,7 +24,7 @@ var hostRefusals = []struct {
 	change func(m *machines)
 	reason string
 }{
-	{Start, func(m *machines) { m.hosts = &actions.Hosts{} }, "no-host-command: host_command"},
+	{Start, func(m *machines) { m.hosts = &inventory.Hosts{} }, "no-host-command: host_command"},
 	{Start, func(m *machines) { m.readings = nil }, "host-unread"},
 	{Start, func(m *machines) { m.readings[0].Err = errors.New("db1 cannot be reached") }, "host-unreachable: db1"},
 	{Start, func(*machines) {}, "server-answers: db1:3306"},

@@ -10,9 +10,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/internal/typed"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -105,13 +105,13 @@ const searchTime = 10 * time.Second
 
 // primarySince reports whether the members' logs prove that their Primary Component was already there at a time.
 func (c *hostCase) primarySince(at time.Time) bool {
-	logs := map[string]*apart.Log{}
+	logs := map[string]*splitbrain.Log{}
 	for _, n := range c.Others((*model.Node).Synced) {
 		if l := c.subject.order.Logs[n.ID]; l != nil {
 			logs[n.ID] = l
 		}
 	}
-	view := apart.LatestView(logs)
+	view := splitbrain.LatestView(logs)
 	return view != nil && view.At.Add(searchTime).Before(at)
 }
 

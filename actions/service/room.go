@@ -4,14 +4,15 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
 
 // dataSize returns the size of a node's data. If it was not measured, that is all of the disk that is not free: an upper
 // bound, which includes other files and the blocks reserved for root.
-func dataSize(r *actions.Reading) (bytes int64, measured, known bool) {
+func dataSize(r *inventory.Reading) (bytes int64, measured, known bool) {
 	switch {
 	case r == nil || r.State == nil:
 		return 0, false, false
@@ -24,7 +25,7 @@ func dataSize(r *actions.Reading) (bytes int64, measured, known bool) {
 }
 
 // FullDisk describes the disk of a node's data if it is full, and otherwise returns "". r may be nil.
-func FullDisk(r *actions.Reading) string {
+func FullDisk(r *inventory.Reading) string {
 	if r == nil || r.State == nil || !r.State.Disk.Known() {
 		return ""
 	}

@@ -11,8 +11,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -82,7 +83,7 @@ func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 	for _, one := range nodes {
 		// The size of its data and the facts of its start bear only on the step of a bootstrap that starts it.
 		startsNow := one == n && subject.row.tasks[step].starts
-		var before *actions.Reading
+		var before *inventory.Reading
 		if subject.row.id == RecoverPosition || (subject.row.does.Elects() && !startsNow) {
 			before = subject.Reading(one.ID)
 		}
@@ -320,7 +321,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 	}
 }
 
-func (h *hostSubject) All() []*actions.Reading {
+func (h *hostSubject) All() []*inventory.Reading {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	return slices.Collect(maps.Values(h.readings))

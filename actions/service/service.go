@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -100,24 +101,24 @@ type hostSubject struct {
 	noCopy *actions.Check
 
 	mutex       sync.Mutex
-	readings    map[string]*actions.Reading // the newest, by node
-	initial     *actions.Reading            // of the node, when the plan was first made
-	begun       bool                        // a task has started
-	startedAt   time.Time                   // when the last command started
-	failure     string                      // the last command's error
-	mayStillRun bool                        // despite that error
-	output      []string                    // the tail of its output
-	evidence    string                      // what a result adds about the evidence of a hang
-	locks       map[string]*host.Lock       // those that the run holds, by node
+	readings    map[string]*inventory.Reading // the newest, by node
+	initial     *inventory.Reading            // of the node, when the plan was first made
+	begun       bool                          // a task has started
+	startedAt   time.Time                     // when the last command started
+	failure     string                        // the last command's error
+	mayStillRun bool                          // despite that error
+	output      []string                      // the tail of its output
+	evidence    string                        // what a result adds about the evidence of a hang
+	locks       map[string]*host.Lock         // those that the run holds, by node
 }
 
-func (h *hostSubject) Reading(id string) *actions.Reading {
+func (h *hostSubject) Reading(id string) *inventory.Reading {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	return h.readings[id]
 }
 
-func (h *hostSubject) addReadings(readings ...*actions.Reading) {
+func (h *hostSubject) addReadings(readings ...*inventory.Reading) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	for _, r := range readings {
@@ -140,13 +141,13 @@ type hostCase struct {
 	declared  []string    // phrases typed to override preconditions
 	startedAt time.Time   // when the last command started; only newer data verifies it
 	subject   *hostSubject
-	hosts     *actions.Hosts
+	hosts     *inventory.Hosts
 	task      int             // the next one to run
 	arrival   actions.Arrival // set once a started node is Synced
 }
 
 // reading returns the node's own reading, or nil.
-func (c *hostCase) reading() *actions.Reading { return c.subject.Reading(c.node.ID) }
+func (c *hostCase) reading() *inventory.Reading { return c.subject.Reading(c.node.ID) }
 
 // state is valid only once hostRead is met.
 func (c *hostCase) state() *host.State { return c.reading().State }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -61,7 +61,7 @@ func (w *hostWork) closeSide(ctx context.Context) {
 // stayedBehind returns the nodes that may have written on after the stopped node had left their side.
 func (w *hostWork) stayedBehind(ctx context.Context, kept *model.Node) (names []string) {
 	log, _ := w.hosts.Log(ctx, w.node) // the collector's may be from before the stop
-	last := apart.LatestView(map[string]*apart.Log{w.node.ID: log})
+	last := splitbrain.LatestView(map[string]*splitbrain.Log{w.node.ID: log})
 	for _, n := range w.Others(func(n *model.Node) bool { return n != kept }) {
 		together := w.lost(n.ID)
 		if last != nil {

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -17,7 +18,7 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{Speed: 5}, actions.Session{Cluster: "shop-prod"})
-		c.Options.Hosts = actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+		c.Options.Hosts = inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		predicts(c, mustRun(c, "db2", Stop, "stopped at seqno"), "The rest stays Primary")
 		awaitDown(c, "db2")
 		predicts(c, mustRun(c, "db2", Start, "it rejoined by IST"), "IST from ")
@@ -36,7 +37,7 @@ func TestAnISTOfGalera3IsNotTakenForAnSST(t *testing.T) {
 		pxc := demo.Options{Speed: 5, Flavour: model.FlavourPXC, Release: 50718}
 		c, sim := actiontest.Simulated(t, pxc, actions.Session{Cluster: "shop-prod"})
 		way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
-		c.Options.Hosts = actions.Hosts{Transport: way, Name: sim.HostOf}
+		c.Options.Hosts = inventory.Hosts{Transport: way, Name: sim.HostOf}
 		mustRun(c, "db2", Stop, "stopped at seqno")
 		awaitDown(c, "db2")
 		predicts(c, mustRun(c, "db2", Start, actions.ArrivalUnknown.String()), "IST from ")
@@ -54,7 +55,7 @@ func TestAStopIsDoneAlthoughAMemberThatIsBehindStillListsTheNode(t *testing.T) {
 	stopped.Node, stopped.At = before.ID, w.At
 	for queue, want := range map[string]actions.Stage{"0": actions.Verifying, "900": actions.Done} {
 		w.Status(3, "wsrep_local_recv_queue", queue)
-		order := actions.HostOrder{Node: before.ID, Readings: []*actions.Reading{stopped}}
+		order := actions.HostOrder{Node: before.ID, Readings: []*inventory.Reading{stopped}}
 		c := newHostCase(w.Snapshot, newSubject(w.Snapshot, hostRowOf(Stop), order), nil)
 		c.before, c.startedAt = actiontest.Group(model.FlavourMariaDB).Nodes[1], actiontest.Noon
 		if stage, text := hasStopped(c); stage != want {

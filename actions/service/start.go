@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 

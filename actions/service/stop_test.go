@@ -15,9 +15,10 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/logs/evidence"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
@@ -27,7 +28,7 @@ func withHosts(t *testing.T, change func(host.Through) host.Through) (*actiontes
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop-prod"})
 	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}
-	c.Options.Hosts = actions.Hosts{Transport: way, Name: sim.HostOf}
+	c.Options.Hosts = inventory.Hosts{Transport: way, Name: sim.HostOf}
 	return c, sim
 }
 
@@ -77,7 +78,7 @@ func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
 					return usual(ctx, name, argv, stdout, stderr)
 				}
 			})
-			dir := evidence.Dir(c.Options.Audit.Path)
+			dir := errorlog.EvidenceDir(c.Options.Audit.Path)
 			if !writable {
 				actiontest.Must(t, os.MkdirAll(filepath.Dir(dir), 0o700))
 				actiontest.Must(t, os.WriteFile(dir, nil, 0o600))
@@ -87,7 +88,7 @@ func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
 			if result.Stage != actions.Done || time.Since(begin) > 10*time.Second {
 				t.Errorf("after %s: %+v", time.Since(begin), result)
 			}
-			saved, _ := evidence.Read(dir, "shop-prod")
+			saved, _ := errorlog.ReadEvidence(dir, "shop-prod")
 			kept := len(saved) == 1 && len(saved[0].Processes) > 0 && len(saved[0].Log) > 0
 			if writable && (!kept || !strings.Contains(result.Text, dir)) {
 				t.Errorf("%s: %+v", result.Text, saved)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 )
 
 // Guide computes the next step of a procedure from the cluster's current state, so the user may quit at any time
@@ -31,7 +32,7 @@ type Guide interface {
 	Invalidate(*Move)
 	// Start runs a confirmed move's plan. If the next move has changed, it runs nothing and returns the new one.
 	Start(context.Context, *Move) (Run, *Move)
-	Ended(*Move, actions.Result, []*actions.Reading)
+	Ended(*Move, actions.Result, []*inventory.Reading)
 }
 
 // Pauser is a guide whose moves can be Unattended.
@@ -58,5 +59,5 @@ type Run interface {
 	Progress() <-chan actions.Progress // closed at its end
 	Cancel()
 	Result() actions.Result // waits for the end
-	Readings() []*actions.Reading
+	Readings() []*inventory.Reading
 }

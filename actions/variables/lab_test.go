@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -297,7 +298,7 @@ func driftingSettings(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	readSettings(console)
 	s := console.Latest()
-	files := make(map[string]*actions.NodeOptions)
+	files := make(map[string]*inventory.NodeOptions)
 	hosts := actiontest.LabHosts(c)
 	for _, w := range hosts.Files(t.Context(), s.Nodes) {
 		if !w.Options.Known() {

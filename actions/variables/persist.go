@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
@@ -18,7 +19,7 @@ type ConfigLines struct {
 
 // PersistCurrent returns the lines that persist the nodes' running values. files holds the option files that were read,
 // by node ID.
-func PersistCurrent(nodes []*model.Node, name string, files map[string]*actions.NodeOptions) []ConfigLines {
+func PersistCurrent(nodes []*model.Node, name string, files map[string]*inventory.NodeOptions) []ConfigLines {
 	return groupLines(nodes, canonical(name), files, func(n *model.Node) (string, bool) {
 		a, _, ok := settings.AssignmentOf(n, canonical(name))
 		return a.Value, ok
@@ -27,7 +28,7 @@ func PersistCurrent(nodes []*model.Node, name string, files map[string]*actions.
 
 // PersistPlan returns the lines that persist the values that a plan set and read back. It skips unchanged nodes, and
 // returns nil for other kinds of plan.
-func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*actions.NodeOptions) []ConfigLines {
+func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*inventory.NodeOptions) []ConfigLines {
 	subject, ok := p.Subject.(*settingSubject)
 	if !ok {
 		return nil
@@ -44,7 +45,7 @@ func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*actions.N
 	return groupLines(nodes, subject.name, files, func(n *model.Node) (string, bool) { return got[n.ID], true })
 }
 
-func groupLines(nodes []*model.Node, name string, files map[string]*actions.NodeOptions, value func(*model.Node) (string, bool)) []ConfigLines {
+func groupLines(nodes []*model.Node, name string, files map[string]*inventory.NodeOptions, value func(*model.Node) (string, bool)) []ConfigLines {
 	var out []ConfigLines
 	for _, n := range nodes {
 		v, ok := value(n)

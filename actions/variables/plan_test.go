@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -227,9 +228,9 @@ func TestConfigLinesAreGroupedByNode(t *testing.T) {
 	for i := range w.Nodes {
 		assign(w, i+1, "wsrep_provider_options", model.Assignment{Value: "gcs.fc_limit = 64", Path: "/etc/mysql/galera.cnf"})
 	}
-	files := map[string]*actions.NodeOptions{}
+	files := map[string]*inventory.NodeOptions{}
 	for node, provider := range map[string]string{"db1": "pc.weight=2; gcs.fc_limit=16", "db2": "pc.weight=2; gcs.fc_limit=16"} {
-		files[node] = &actions.NodeOptions{Node: node, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: map[string]string{"wsrep_provider_options": provider}}}}
+		files[node] = &inventory.NodeOptions{Node: node, Options: host.Part[host.FileOptions]{Value: host.FileOptions{Values: map[string]string{"wsrep_provider_options": provider}}}}
 	}
 	got := PersistCurrent(w.Nodes, "gcs.fc_limit", files)
 	if len(got) != 2 {

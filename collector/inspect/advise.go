@@ -8,12 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/catalog"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/indexadvice"
@@ -83,7 +83,7 @@ func (i *Inspector) withTypicalValues(ctx context.Context, n *model.Node, p mode
 		return p, err
 	}
 	p.Query, err = indexadvice.WithTypicalValues(p.Query, p.DB, tables, func(t *indexadvice.Table, columns []string) error {
-		return i.readData(ctx, n, func(ctx context.Context, s *ask.Session) error { return sample(ctx, s, t, columns) })
+		return i.readData(ctx, n, func(ctx context.Context, s *db.Session) error { return sample(ctx, s, t, columns) })
 	})
 	return p, err
 }
@@ -106,13 +106,13 @@ func (i *Inspector) conclude(ctx context.Context, q indexadvice.Question, json s
 	tables, unread := i.tables(ctx, q.Node, &q.Process)
 	analysis := indexadvice.Analyse(plan, q.Process.Query, q.Process.DB, tables, time.Now())
 	if unread == nil {
-		unread = i.readData(ctx, q.Node, func(ctx context.Context, s *ask.Session) error { return sampleAll(ctx, s, analysis, tables) })
+		unread = i.readData(ctx, q.Node, func(ctx context.Context, s *db.Session) error { return sampleAll(ctx, s, analysis, tables) })
 	}
 	out := analysis.Advise(i.peers(ctx, q), withoutServerText(unread))
 	for _, t := range tables {
 		for k := range out.Cures {
 			if c := &out.Cures[k]; c.Change.Table == t.Name {
-				c.Bytes = impact.IndexBytes(&catalog.Table{Table: t.Definition, Rows: t.Rows}, c.Change.Index)
+				c.Bytes = ddlimpact.IndexBytes(&catalog.Table{Table: t.Definition, Rows: t.Rows}, c.Change.Index)
 				c.Writes = i.writeRate(ctx, q.Node, t.Name)
 			}
 		}
@@ -132,10 +132,10 @@ func withoutServerText(err error) error {
 
 // readData runs statements of our own on the application's tables. A monitoring account often may not read those, so
 // the explain account is tried next.
-func (i *Inspector) readData(ctx context.Context, n *model.Node, read func(context.Context, *ask.Session) error) error {
+func (i *Inspector) readData(ctx context.Context, n *model.Node, read func(context.Context, *db.Session) error) error {
 	var failed error
 	ctx = pool.Urgent(ctx, true)
-	err := i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *ask.Session) error {
+	err := i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *db.Session) error {
 		failed = read(ctx, s)
 		return nil
 	})
@@ -147,7 +147,7 @@ func (i *Inspector) readData(ctx context.Context, n *model.Node, read func(conte
 
 // tables reads all tables of a statement, or none.
 func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process) (all []*indexadvice.Table, err error) {
-	err = i.readData(ctx, n, func(ctx context.Context, s *ask.Session) error {
+	err = i.readData(ctx, n, func(ctx context.Context, s *db.Session) error {
 		for _, name := range indexadvice.TablesOf(p.Query, p.DB) {
 			t, err := catalog.Read(ctx, s, name)
 			if err != nil {
@@ -193,11 +193,11 @@ var writeCounters = []string{
 
 // writeRate watches a table for a second. Any failure leaves the rate unknown.
 func (i *Inspector) writeRate(ctx context.Context, n *model.Node, name ddl.Name) (rate model.Real) {
-	_ = i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *ask.Session) error {
+	_ = i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *db.Session) error {
 		count := func() (rows model.Num) {
 			for k := 0; k < len(writeCounters) && !rows.Known; k++ {
 				sql := fmt.Sprintf(writeCounters[k], quote.Literal(name.Schema), quote.Literal(name.Table))
-				_ = s.Each(ctx, sql, 1, func(r ask.Row) { rows = r.Num(0) })
+				_ = s.Each(ctx, sql, 1, func(r db.Row) { rows = r.Num(0) })
 			}
 			return rows
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
@@ -22,7 +22,7 @@ func (x *Explainer) await(ctx context.Context) (done bool, err error) {
 	text, cut, same, writes := x.Text, x.cut, x.calls(), indexadvice.IsWrite(x.Text)
 	for end := time.Now().Add(patience); x.s.Server.Flavour == mariadbOnly && time.Now().Before(end); time.Sleep(pause) {
 		var p model.Process
-		err = x.s.Each(ctx, list, 2, func(r ask.Row) {
+		err = x.s.Each(ctx, list, 2, func(r db.Row) {
 			// The youngest has the most time left, but a write may wait for the oldest's rows, and then has no plan.
 			if (p.ID == 0 || !writes) && same(r.Raw(1)) {
 				p.ID, x.Text, x.cut = uint64(max(r.Num(0).V, 0)), strings.Clone(r.Raw(1)), false
@@ -37,7 +37,7 @@ func (x *Explainer) await(ctx context.Context) (done bool, err error) {
 		}
 	}
 	switch {
-	case ask.Broken(err):
+	case db.Broken(err):
 		return false, err
 	case done && !x.movedOn && err == nil:
 		return true, nil

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )

@@ -9,10 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/server/dial"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/scrub"
@@ -67,7 +66,7 @@ func (i *Inspector) explain(ctx context.Context, address string, server *model.S
 	pastedStart := strings.HasSuffix(p.Query, "…") // text that was copied from a screen has lost its field
 	x := &Explainer{planOptions: o, Out: out, db: p.DB, Text: p.Query, cut: p.Cut || pastedStart}
 	begin := time.Now()
-	err := i.Session(pool.Urgent(ctx, true), address, server, func(ctx context.Context, s *ask.Session) error {
+	err := i.Session(pool.Urgent(ctx, true), address, server, func(ctx context.Context, s *db.Session) error {
 		x.s = s
 		if o.typed {
 			return i.explainText(ctx, x, address, false)
@@ -100,7 +99,7 @@ func (i *Inspector) explain(ctx context.Context, address string, server *model.S
 type Explainer struct {
 	planOptions
 	movedOn     bool
-	s           *ask.Session
+	s           *db.Session
 	rawJSON     string // with secrets, so never shown
 	Out         *model.Explanation
 	db, Text    string
@@ -116,14 +115,14 @@ type Explainer struct {
 
 // liveForms read the plan of a running statement.
 var liveForms = []struct {
-	form  ask.Form
+	form  db.Form
 	json  bool
 	noted bool // a note repeats the statement that was explained
 }{
-	{ask.Form{Flavours: []model.Flavour{mariadbOnly}, SQL: "SHOW EXPLAIN FOR %d"}, false, true},
-	{ask.Form{Flavours: []model.Flavour{mariadbOnly}, Since: 100900, SQL: "SHOW EXPLAIN FORMAT=JSON FOR %d"}, true, true},
-	{ask.Form{Flavours: ask.MySQLFamily, Since: 50700, SQL: "EXPLAIN FORMAT=TRADITIONAL FOR CONNECTION %d"}, false, false},
-	{ask.Form{Flavours: ask.MySQLFamily, Since: 50700, SQL: "EXPLAIN FORMAT=JSON FOR CONNECTION %d"}, true, false},
+	{db.Form{Flavours: []model.Flavour{mariadbOnly}, SQL: "SHOW EXPLAIN FOR %d"}, false, true},
+	{db.Form{Flavours: []model.Flavour{mariadbOnly}, Since: 100900, SQL: "SHOW EXPLAIN FORMAT=JSON FOR %d"}, true, true},
+	{db.Form{Flavours: db.MySQLFamily, Since: 50700, SQL: "EXPLAIN FORMAT=TRADITIONAL FOR CONNECTION %d"}, false, false},
+	{db.Form{Flavours: db.MySQLFamily, Since: 50700, SQL: "EXPLAIN FORMAT=JSON FOR CONNECTION %d"}, true, false},
 }
 
 // live reads the running statement's plan; done means that Out has the plan or a final refusal.
@@ -143,7 +142,7 @@ func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err 
 		if err != nil {
 			x.liveFailure = x.explainLiveFailure(err)
 			x.Out.Columns, x.Out.Rows, x.Out.JSON = nil, nil, ""
-			if ask.Broken(err) {
+			if db.Broken(err) {
 				return false, err
 			}
 			return false, nil
@@ -168,7 +167,7 @@ func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) er
 			}
 		}
 	}
-	err := x.s.Each(ctx, look, 0, func(r ask.Row) {
+	err := x.s.Each(ctx, look, 0, func(r db.Row) {
 		if !noted || r.Raw(1) == "1003" {
 			explained = strings.Clone(r.Raw(column))
 		}
@@ -227,9 +226,9 @@ func (i *Inspector) explainAsAccount(ctx context.Context, x *Explainer, address 
 	if err != nil {
 		return err
 	}
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	if err != nil {
-		x.Refuse(x.withLiveFailure("the explain account can't connect: " + ask.Failure(address, err, time.Now()).Text))
+		x.Refuse(x.withLiveFailure("the explain account can't connect: " + db.Failure(address, err, time.Now()).Text))
 		return nil
 	}
 	defer s.Close()
@@ -284,7 +283,7 @@ func (x *Explainer) plan(ctx context.Context, text, source string) error {
 	}
 	text, why, err := x.admit(ctx, text)
 	switch {
-	case ask.Broken(err):
+	case db.Broken(err):
 		return err
 	case err != nil:
 		why = x.explainFailure(err)
@@ -310,7 +309,7 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 		begin = "START TRANSACTION"
 	}
 	// Under SERIALIZABLE, even a plain SELECT locks the rows that are read while it is planned.
-	before := []string{dial.AsClients, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", begin}
+	before := []string{db.AsClients, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", begin}
 	if x.db != "" {
 		before = append(before, "USE "+quote.Name(x.db))
 	}
@@ -326,17 +325,17 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 	if err == nil {
 		err = x.readPlan(ctx, explain+text)
 	}
-	if ask.Broken(err) {
+	if db.Broken(err) {
 		return err
 	}
 	switch {
-	case ask.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
+	case db.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
 		x.Refuse(x.withLiveFailure("planning took too long: the server reads a subquery meanwhile, or a table is locked"))
 	case err != nil:
 		x.Refuse(x.withLiveFailure(x.explainFailure(err)))
 		x.Out.Grant = missingGrant(err, x.db)
 	}
-	return cmp.Or(x.s.Exec(ctx, "ROLLBACK"), x.s.Exec(ctx, dial.AsOurs))
+	return cmp.Or(x.s.Exec(ctx, "ROLLBACK"), x.s.Exec(ctx, db.AsOurs))
 }
 
 // denial returns the error for a privilege that a statement lacks. Sent as it is, the statement would count as a
@@ -346,7 +345,7 @@ func (x *Explainer) denial(ctx context.Context, sql string) error {
 	if err == nil {
 		err = x.s.Try(ctx, "PREPARE galeratop FROM @galeratop")
 	}
-	if ask.Broken(err) || missingGrant(err, x.db) != "" {
+	if db.Broken(err) || missingGrant(err, x.db) != "" {
 		return err
 	}
 	return nil
@@ -356,11 +355,11 @@ func (x *Explainer) readPlan(ctx context.Context, sql string) error {
 	x.Out.Columns, x.Out.Rows = nil, nil
 	if x.json && x.advising && x.s.Server.Flavour != mariadbOnly {
 		// The second format, the default in MySQL 9, is a tree of operations with the conditions in prose.
-		if err := x.s.Exec(ctx, "SET SESSION explain_json_format_version = 1"); err != nil && !ask.UnknownVariable(err) {
+		if err := x.s.Exec(ctx, "SET SESSION explain_json_format_version = 1"); err != nil && !db.UnknownVariable(err) {
 			return err
 		}
 	}
-	names, err := x.s.EachNamed(ctx, sql, 0, func(r ask.Row) {
+	names, err := x.s.EachNamed(ctx, sql, 0, func(r db.Row) {
 		if x.json {
 			x.rawJSON = model.PrintableLines(strings.Clone(r.Raw(0)), planLimit)
 			x.Out.JSON = RedactPlan(x.rawJSON)
@@ -401,7 +400,7 @@ func RedactPlan(plan string) string {
 }
 
 func (x *Explainer) setTimeout(ctx context.Context, d time.Duration) error {
-	if err := x.s.Exec(ctx, dial.TimeLimit(&x.s.Server, d)); err != nil && !ask.UnknownVariable(err) {
+	if err := x.s.Exec(ctx, db.TimeLimit(&x.s.Server, d)); err != nil && !db.UnknownVariable(err) {
 		return err
 	}
 	return nil
@@ -423,7 +422,7 @@ func (x *Explainer) withLiveFailure(why string) string {
 // explainLiveFailure names the privilege that is missing, which MySQL's error does not. Despite its manual, PROCESS is
 // not enough there, nor is SUPER (seen on 5.7, 8.0 and 8.4).
 func (x *Explainer) explainLiveFailure(err error) string {
-	if x.s.Server.Flavour != mariadbOnly && ask.IsServerError(err, errAccessDenied) {
+	if x.s.Server.Flavour != mariadbOnly && db.IsServerError(err, errAccessDenied) {
 		return "MySQL shows the plan of another account's running statement only with ALL PRIVILEGES ON *.*"
 	}
 	return x.explainFailure(err)
@@ -432,23 +431,23 @@ func (x *Explainer) explainLiveFailure(err error) string {
 // explainFailure describes an EXPLAIN error. For an unfamiliar one, it keeps the server's message for Refuse.
 func (x *Explainer) explainFailure(err error) string {
 	switch {
-	case ask.IsServerError(err, errNotExplainable, errNotSupported):
+	case db.IsServerError(err, errNotExplainable, errNotSupported):
 		return "the running statement has no plan right now"
-	case ask.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
+	case db.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
 		return "the thread did not return its plan in time: it is waiting for a lock, or hangs"
-	case ask.IsServerError(err, errReadOnlyTrx):
+	case db.IsServerError(err, errReadOnlyTrx):
 		return wouldLock
-	case ask.IsServerError(err, errSyntax) && x.ofSelect && !x.typed: // the write has no SELECT that we can spell
+	case db.IsServerError(err, errSyntax) && x.ofSelect && !x.typed: // the write has no SELECT that we can spell
 		return wouldLock
-	case ask.IsServerError(err, errNoThread):
+	case db.IsServerError(err, errNoThread):
 		return "the thread has ended"
-	case ask.IsServerError(err, 1047):
+	case db.IsServerError(err, 1047):
 		return "the node refuses it: not in a Primary Component, or not ready"
-	case ask.IsServerError(err, 1046) && x.typed:
+	case db.IsServerError(err, 1046) && x.typed:
 		return "the statement needs a default database: name it with -D"
-	case ask.IsServerError(err, 1046):
+	case db.IsServerError(err, 1046):
 		return "the statement needs a default database, and the thread has none"
-	case ask.IsServerError(err, errSyntax) && !x.typed:
+	case db.IsServerError(err, errSyntax) && !x.typed:
 		return "the server cannot parse its text: a prepared statement parameter, or a statement type without a plan"
 	}
 	x.messages = append(x.messages, scrub.Message(message(err), x.Text, 300))
@@ -458,18 +457,18 @@ func (x *Explainer) explainFailure(err error) string {
 var deniedTable = regexp.MustCompile("(?i)^([A-Z, ]+) command denied to user .* for table `?([^`' ]+)`?(\\.`?([^`' ]+)`?)?")
 
 // missingGrant returns the privilege that EXPLAIN lacked, or "". It needs the same ones as the statement itself.
-func missingGrant(err error, db string) string {
-	if !ask.IsServerError(err, append([]uint16{errViewDenied}, ask.Denied...)...) {
+func missingGrant(err error, schema string) string {
+	if !db.IsServerError(err, append([]uint16{errViewDenied}, db.Denied...)...) {
 		return ""
 	}
 	m := deniedTable.FindStringSubmatch(message(err))
 	switch {
 	case m != nil && m[4] != "":
 		return model.Printable(fmt.Sprintf("%s ON %s.%s", strings.ToUpper(m[1]), m[2], m[4]), 200)
-	case m != nil && db != "":
-		return model.Printable(fmt.Sprintf("%s ON %s.%s", strings.ToUpper(m[1]), db, strings.Trim(m[2], "'")), 200)
-	case db != "":
-		return model.Printable("SELECT ON "+db+".*", 200)
+	case m != nil && schema != "":
+		return model.Printable(fmt.Sprintf("%s ON %s.%s", strings.ToUpper(m[1]), schema, strings.Trim(m[2], "'")), 200)
+	case schema != "":
+		return model.Printable("SELECT ON "+schema+".*", 200)
 	}
 	return "SELECT on the tables of the statement"
 }

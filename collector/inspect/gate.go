@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
@@ -60,23 +60,23 @@ const wouldLock = "planning it could lock rows or write; its plan is available o
 
 // isInnoDB reports whether a table is known to be InnoDB's. Only then is it harmless to plan a write to it alone: a
 // view may be a join, and under wsrep_mode the EXPLAIN of a write to MyISAM or Aria is replicated in total order.
-func isInnoDB(ctx context.Context, s *ask.Session, name ddl.Name) (is bool) {
+func isInnoDB(ctx context.Context, s *db.Session, name ddl.Name) (is bool) {
 	const engine = "SELECT ENGINE FROM information_schema.TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s"
 	sql := fmt.Sprintf(engine, quote.Literal(name.Schema), quote.Literal(name.Table))
-	err := s.Each(ctx, sql, 1, func(r ask.Row) { is = r.Raw(0) == "InnoDB" })
+	err := s.Each(ctx, sql, 1, func(r db.Row) { is = r.Raw(0) == "InnoDB" })
 	return is && err == nil
 }
 
 // storedFunctions names, in lower case, the functions of a database that the account can call.
-func storedFunctions(ctx context.Context, s *ask.Session, schema string) (names []string, err error) {
+func storedFunctions(ctx context.Context, s *db.Session, schema string) (names []string, err error) {
 	const list = "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_TYPE = 'FUNCTION' AND ROUTINE_SCHEMA = "
-	err = s.Each(ctx, list+quote.Literal(schema), 1, func(r ask.Row) { names = append(names, strings.Clone(strings.ToLower(r.Raw(0)))) })
+	err = s.Each(ctx, list+quote.Literal(schema), 1, func(r db.Row) { names = append(names, strings.Clone(strings.ToLower(r.Raw(0)))) })
 	return names, err
 }
 
 // codeInViews says which view of a text may run code, or "". A view that the account cannot see needs no look: servers
 // refuse to plan it.
-func codeInViews(ctx context.Context, s *ask.Session, text, schema string, seen map[ddl.Name]bool) (why string, err error) {
+func codeInViews(ctx context.Context, s *db.Session, text, schema string, seen map[ddl.Name]bool) (why string, err error) {
 	views, err := viewsAmong(ctx, s, indexadvice.PossibleViews(text, schema))
 	if err != nil {
 		return "", err
@@ -110,7 +110,7 @@ type view struct {
 }
 
 // viewsAmong asks for each schema by itself, so that the server lists no others.
-func viewsAmong(ctx context.Context, s *ask.Session, names map[string][]string) (all []view, err error) {
+func viewsAmong(ctx context.Context, s *db.Session, names map[string][]string) (all []view, err error) {
 	const list = "SELECT TABLE_SCHEMA, TABLE_NAME, VIEW_DEFINITION FROM information_schema.VIEWS" +
 		" WHERE TABLE_SCHEMA = %s AND TABLE_NAME IN (%s)"
 	queries := make([]string, 0, len(names))
@@ -124,7 +124,7 @@ func viewsAmong(ctx context.Context, s *ask.Session, names map[string][]string) 
 	if len(queries) == 0 {
 		return nil, nil
 	}
-	err = s.Each(ctx, strings.Join(queries, " UNION ALL "), 3, func(r ask.Row) {
+	err = s.Each(ctx, strings.Join(queries, " UNION ALL "), 3, func(r db.Row) {
 		all = append(all, view{ddl.Name{Schema: strings.Clone(r.Raw(0)), Table: strings.Clone(r.Raw(1))}, strings.Clone(r.Raw(2))})
 	})
 	return all, err

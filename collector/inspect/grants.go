@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/privilege"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
@@ -17,9 +17,9 @@ var (
 )
 
 // excessGrant returns a grant of the session's account that goes beyond data access, or "".
-func excessGrant(ctx context.Context, s *ask.Session) (string, error) {
+func excessGrant(ctx context.Context, s *db.Session) (string, error) {
 	found := ""
-	err := s.Each(ctx, "SHOW GRANTS", 0, func(r ask.Row) {
+	err := s.Each(ctx, "SHOW GRANTS", 0, func(r db.Row) {
 		if grant := r.Text(0, 1024); found == "" && !IsDataOnlyGrant(grant) {
 			found, _, _ = strings.Cut(grant, " TO ")
 		}

@@ -7,10 +7,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/pool"
-	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/model"
 )
 
 // inspectTimeout bounds one request, including connecting.
@@ -43,7 +44,7 @@ func NewInspector(driver func(address string) (*mysql.Config, error)) *Inspector
 }
 
 // Session waits for the node's slot, connects, checks that the expected server answered, and calls use.
-func (i *Inspector) Session(ctx context.Context, address string, server *model.Server, use func(context.Context, *ask.Session) error) error {
+func (i *Inspector) Session(ctx context.Context, address string, server *model.Server, use func(context.Context, *db.Session) error) error {
 	cfg, err := i.Driver(address)
 	if err != nil {
 		return err
@@ -57,16 +58,16 @@ func (i *Inspector) Session(ctx context.Context, address string, server *model.S
 	case <-ctx.Done():
 		return errors.New(address + ": the previous request timed out")
 	}
-	s, err := ask.Open(ctx, cfg)
+	s, err := db.Open(ctx, cfg)
 	if err != nil {
-		return errors.New(ask.Failure(address, err, time.Now()).Text)
+		return errors.New(db.Failure(address, err, time.Now()).Text)
 	}
 	defer s.Close()
 	if server != nil && server.UUID != "" && s.Server.UUID != server.UUID {
 		return errors.New(address + ": a different server now answers here; a load balancer?")
 	}
 	if err := use(ctx, s); err != nil {
-		return errors.New(ask.Failure(address, err, time.Now()).Text)
+		return errors.New(db.Failure(address, err, time.Now()).Text)
 	}
 	return nil
 }
@@ -84,7 +85,7 @@ func (i *Inspector) slot(address string) chan struct{} {
 func (i *Inspector) Inspect(ctx context.Context, address string, server *model.Server, p model.Process) (*model.Inspection, error) {
 	out := &model.Inspection{Thread: p.ID}
 	begin := time.Now()
-	err := i.Session(ctx, address, server, func(ctx context.Context, s *ask.Session) error {
+	err := i.Session(ctx, address, server, func(ctx context.Context, s *db.Session) error {
 		if _, err := i.identify(ctx, s, address, &p, out); err != nil || out.Gone != "" {
 			return err
 		}
@@ -127,7 +128,7 @@ func addNotes(i *model.Inspection, server *model.Server) {
 // servers.
 func InspectorQueries(server *model.Server, about int64) []string {
 	var out []string
-	for _, forms := range append([][]ask.Form{ThreadForms}, formsOf(Probes)...) {
+	for _, forms := range append([][]db.Form{ThreadForms}, formsOf(Probes)...) {
 		for i := range forms {
 			if forms[i].Supports(server) {
 				out = append(out, fmt.Sprintf(forms[i].SQL, about))
@@ -137,7 +138,7 @@ func InspectorQueries(server *model.Server, about int64) []string {
 	return out
 }
 
-func formsOf(probes []*ask.Probe) (out [][]ask.Form) {
+func formsOf(probes []*db.Probe) (out [][]db.Form) {
 	for _, p := range probes {
 		out = append(out, p.Forms)
 	}

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/catalog"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
@@ -24,7 +24,7 @@ const (
 // errEngine keeps us from tables whose readers block writers, or reach other servers.
 var errEngine = errors.New("only InnoDB tables are sampled")
 
-func sampleAll(ctx context.Context, s *ask.Session, a *indexadvice.Analysis, tables []*indexadvice.Table) error {
+func sampleAll(ctx context.Context, s *db.Session, a *indexadvice.Analysis, tables []*indexadvice.Table) error {
 	for _, t := range tables {
 		err := sample(ctx, s, t, a.Wanted(t))
 		if err != nil {
@@ -37,13 +37,13 @@ func sampleAll(ctx context.Context, s *ask.Session, a *indexadvice.Analysis, tab
 
 // sampler reads columns of a table. Its statements are made of names from the definition, and nothing of a client's text.
 type sampler struct {
-	s       *ask.Session
+	s       *db.Session
 	t       *indexadvice.Table
 	columns []string
 	bytes   int64 // of the values in t.Sample: InnoDB reads a long value whole, even for its start
 }
 
-func sample(ctx context.Context, s *ask.Session, t *indexadvice.Table, columns []string) error {
+func sample(ctx context.Context, s *db.Session, t *indexadvice.Table, columns []string) error {
 	switch {
 	case len(columns) == 0:
 		return nil
@@ -54,7 +54,7 @@ func sample(ctx context.Context, s *ask.Session, t *indexadvice.Table, columns [
 		return err
 	}
 	err := (&sampler{s: s, t: t, columns: columns}).fill(ctx)
-	if ask.IsServerError(err, ask.Denied...) {
+	if db.IsServerError(err, db.Denied...) {
 		return catalog.ErrDenied
 	}
 	return err
@@ -109,7 +109,7 @@ func (r *sampler) read(ctx context.Context, runs ...string) error {
 		items = append(items, fmt.Sprintf("LEFT(%s, %d), LENGTH(%[1]s)", value, indexadvice.PrefixLength))
 	}
 	start, into := "(SELECT "+strings.Join(items, ", ")+" FROM "+r.t.Name.SQL(), &r.t.Sample
-	return r.s.Each(ctx, start+strings.Join(runs, ") UNION ALL "+start)+")", 2*len(items), func(row ask.Row) {
+	return r.s.Each(ctx, start+strings.Join(runs, ") UNION ALL "+start)+")", 2*len(items), func(row db.Row) {
 		into.Rows++
 		for i, name := range r.columns {
 			into.Columns[name] = append(into.Columns[name], sql.NullString{String: strings.Clone(row.Raw(2 * i)), Valid: row[2*i] != nil})
@@ -119,10 +119,10 @@ func (r *sampler) read(ctx context.Context, runs ...string) error {
 }
 
 // spreadRuns returns clauses that select runs of rows: evenly along a key of many integers, or else at its two ends.
-func spreadRuns(ctx context.Context, s *ask.Session, table ddl.Name, key string, integer bool, rows int) (runs []string, err error) {
+func spreadRuns(ctx context.Context, s *db.Session, table ddl.Name, key string, integer bool, rows int) (runs []string, err error) {
 	var low, stride int64
 	if integer {
-		err = s.Each(ctx, fmt.Sprintf("SELECT MIN(%s), MAX(%[1]s) FROM %s", key, table.SQL()), 2, func(r ask.Row) {
+		err = s.Each(ctx, fmt.Sprintf("SELECT MIN(%s), MAX(%[1]s) FROM %s", key, table.SQL()), 2, func(r db.Row) {
 			low, stride = r.Num(0).V, r.Num(1).V/indexadvice.SampleRuns-r.Num(0).V/indexadvice.SampleRuns
 		})
 	}

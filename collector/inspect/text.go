@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/cost"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/scrub"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -26,7 +26,7 @@ const (
 var inspectedColumns = []string{"ID", "QUERY_ID", "USER", "HOST", "DB", "COMMAND", "TIME_MS", "STATE", "INFO"}
 
 // ThreadForms read one thread out of the process list. INFO has a ? for each byte of an emoji or a binary value.
-var ThreadForms = []ask.Form{
+var ThreadForms = []db.Form{
 	{
 		Flavours: []model.Flavour{mariadbOnly},
 		SQL: `SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, TIME_MS, STATE, INFO_BINARY AS INFO
@@ -51,13 +51,13 @@ func inspectedOf(table string) string {
 
 // identify reads the thread's row and checks that it is still the same connection. It returns the unredacted statement;
 // only into.Text may be shown.
-func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string, meant *model.Process, into *model.Inspection) (string, error) {
+func (i *Inspector) identify(ctx context.Context, s *db.Session, address string, meant *model.Process, into *model.Inspection) (string, error) {
 	raw, found := "", false
-	err := ask.ErrNoForm
+	err := db.ErrNoForm
 	for k := range ThreadForms {
 		// performance_schema may list a thread of the server under the account that started it.
 		if f := &ThreadForms[k]; f.Supports(&s.Server) && (!f.PerfS || meant.User != model.SystemUser) {
-			err = s.Each(ctx, fmt.Sprintf(f.SQL, meant.ID), len(f.Columns), func(r ask.Row) {
+			err = s.Each(ctx, fmt.Sprintf(f.SQL, meant.ID), len(f.Columns), func(r db.Row) {
 				found, raw = true, strings.Clone(r.Raw(8))
 				into.Process = ParseProcess(r)
 				into.Text = StatementText(raw)
@@ -87,12 +87,12 @@ func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string
 }
 
 // ParseProcess parses a row of ThreadForms.
-func ParseProcess(r ask.Row) model.Process {
+func ParseProcess(r db.Row) model.Process {
 	return model.Process{
 		ID: uint64(max(r.Num(0).V, 0)), QueryID: r.Num(1), User: r.Text(2, 128), Host: r.Text(3, 256), DB: r.Text(4, 64),
 		Command: r.Text(5, 32), Time: max(r.Duration(6, time.Millisecond), 0), State: r.Text(7, 128),
-		Query: scrub.Statement(r.Raw(8), ask.QueryLimit),
-		Cut:   len(r.Raw(8)) > ask.QueryLimit,
+		Query: scrub.Statement(r.Raw(8), db.QueryLimit),
+		Cut:   len(r.Raw(8)) > db.QueryLimit,
 	}
 }
 
@@ -105,7 +105,7 @@ func StatementText(raw string) model.StatementText {
 
 // fullText reads a truncated statement from SHOW FULL PROCESSLIST. That transfers every thread's statement, so the
 // result is cached.
-func (i *Inspector) fullText(ctx context.Context, s *ask.Session, address, start string, into *model.Inspection) (string, error) {
+func (i *Inspector) fullText(ctx context.Context, s *db.Session, address, start string, into *model.Inspection) (string, error) {
 	i.mu.Lock()
 	known := i.Long[address]
 	i.mu.Unlock()
@@ -119,7 +119,7 @@ func (i *Inspector) fullText(ctx context.Context, s *ask.Session, address, start
 		return start, nil
 	}
 	raw := ""
-	err := s.Each(ctx, "SHOW FULL PROCESSLIST", 0, func(r ask.Row) {
+	err := s.Each(ctx, "SHOW FULL PROCESSLIST", 0, func(r db.Row) {
 		if r.Num(0).V == int64(min(now.ID, 1<<62)) && len(r) > 7 {
 			raw = strings.Clone(r.Raw(7))
 		}
@@ -140,10 +140,10 @@ func (i *Inspector) fullText(ctx context.Context, s *ask.Session, address, start
 }
 
 // manyAreLong reports whether SHOW FULL PROCESSLIST may have many megabytes, which no counter shows.
-func manyAreLong(ctx context.Context, s *ask.Session) bool {
+func manyAreLong(ctx context.Context, s *db.Session) bool {
 	const many = 4
 	const list = "SELECT ID FROM information_schema.PROCESSLIST WHERE LENGTH(INFO) >= %d LIMIT %d"
 	found := 0
-	_ = s.Each(ctx, fmt.Sprintf(list, listedText, many), 1, func(ask.Row) { found++ }) // the next statement fails too
+	_ = s.Each(ctx, fmt.Sprintf(list, listedText, many), 1, func(db.Row) { found++ }) // the next statement fails too
 	return found == many
 }

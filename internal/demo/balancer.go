@@ -8,7 +8,7 @@ import (
 	"net"
 	"syscall"
 
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/demo/haproxy"
 	"github.com/galeratop/galeratop/model"

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	onhost "github.com/galeratop/galeratop/actions/host"
+	onhost "github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"

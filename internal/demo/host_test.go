@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	onhost "github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/apart"
+	onhost "github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/demo/shell"
 )
@@ -402,8 +402,8 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 		"crashed-node": func(s *site) { s.startNodes("db2"); s.logHas("db2", "Receiving IST") },
 		"needs-sst": func(s *site) {
 			n := s.engine.Node("db3")
-			log := apart.ParseLog(s.run("db3", "tail", "-n", "400", n.Log.Path), time.UTC)
-			if log.RolledBack(apart.Position{History: n.History, Seqno: n.Committed}, true) {
+			log := splitbrain.ParseLog(s.run("db3", "tail", "-n", "400", n.Log.Path), time.UTC)
+			if log.RolledBack(splitbrain.Position{History: n.History, Seqno: n.Committed}, true) {
 				t.Error("a node that was only down looks restored")
 			}
 			s.startNodes("db3")

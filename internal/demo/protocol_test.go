@@ -16,7 +16,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 	"go.uber.org/goleak"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/demo/protocol"
 	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -123,7 +123,7 @@ func serverOf(f model.Flavour) *model.Server {
 // statementsOf returns the collector's statements for a flavour, by name.
 func statementsOf(f model.Flavour) map[string]string {
 	out := make(map[string]string)
-	for _, s := range ask.Statements() {
+	for _, s := range db.Statements() {
 		if form, ok := s.Form(serverOf(f)); ok {
 			out[s.Name] = form.Bounded(50)
 		}
@@ -146,7 +146,7 @@ func TestEveryCollectorStatementWorksOnBothFlavours(t *testing.T) {
 		c := start(t, Options{Flavour: flavour, Seed: 1})
 		c.Advance(3 * time.Second)
 		n := c.conn(0)
-		for _, s := range ask.Statements() {
+		for _, s := range db.Statements() {
 			if form, ok := s.Form(serverOf(flavour)); ok {
 				answers, names := n.rows(form.Bounded(50))
 				if form.ByName {
@@ -202,7 +202,7 @@ func TestTheSimulatorAnswersLikeARealServer(t *testing.T) {
 	release := releaseOf(t, server.Node(1))
 	t.Run("columns", func(t *testing.T) {
 		var queries []string
-		for _, s := range ask.Statements() {
+		for _, s := range db.Statements() {
 			for i := range s.Forms {
 				f := &s.Forms[i]
 				mine := len(f.Flavours) == 0 || slices.Contains(f.Flavours, model.FlavourMariaDB)

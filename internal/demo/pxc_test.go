@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/model"
 )
@@ -25,7 +25,7 @@ func (c tapped) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-func openTapped(t *testing.T, c *cluster, sent *bytes.Buffer) *ask.Session {
+func openTapped(t *testing.T, c *cluster, sent *bytes.Buffer) *db.Session {
 	t.Helper()
 	cfg, err := mysql.ParseDSN(c.DSN(0))
 	if err != nil {
@@ -35,7 +35,7 @@ func openTapped(t *testing.T, c *cluster, sent *bytes.Buffer) *ask.Session {
 		conn, err := new(net.Dialer).DialContext(ctx, network, address)
 		return tapped{conn, sent}, err
 	}
-	s, err := ask.Open(t.Context(), cfg)
+	s, err := db.Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatalf("want a session: %v", err)
 	}
@@ -52,7 +52,7 @@ func TestASessionSendsPXC57NothingThatCanCrashIt(t *testing.T) {
 		var sent bytes.Buffer
 		s := openTapped(t, c, &sent)
 		sample := model.Sample{Server: s.Server}
-		for _, st := range []*ask.Statement{ask.Status, ask.Status, ask.Deadlocks} {
+		for _, st := range []*db.Statement{db.Status, db.Status, db.Deadlocks} {
 			if err := s.AskAll(t.Context(), st, &sample, 100); err != nil {
 				t.Fatalf("%s on %s: %v", st.Name, release, err)
 			}
@@ -69,7 +69,7 @@ func TestASessionOpensOnPXC57ThatIsNotReady(t *testing.T) {
 	c := start(t, Options{Flavour: group.PXC, Release: 50718, Seed: 1})
 	client := c.conn(0)
 	client.do("SET GLOBAL wsrep_reject_queries = ALL")
-	if _, err := client.ExecContext(t.Context(), "SELECT CONNECTION_ID()"); !ask.IsServerError(err, 1047) {
+	if _, err := client.ExecContext(t.Context(), "SELECT CONNECTION_ID()"); !db.IsServerError(err, 1047) {
 		t.Errorf("a SELECT without tables got %v, want error 1047", err)
 	}
 	var sample model.Sample

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	hostcmd "github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/host/resources"
+	hostcmd "github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/resources"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/model"
 )

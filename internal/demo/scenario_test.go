@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/collector/deadlock"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/innodb"
 	"github.com/galeratop/galeratop/internal/demo/answer"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -31,8 +31,8 @@ func (l *lab) query(node, statement string) [][]string {
 	l.t.Helper()
 	s := &answer.Session{Node: l.Node(node)}
 	s.Thread = &group.Thread{Node: s.Node, Real: s, Opened: group.NoTransaction}
-	i := slices.IndexFunc(ask.Statements(), func(st *ask.Statement) bool { return st.Name == statement })
-	form, ok := ask.Statements()[i].Form(serverOf(l.Profile.Flavour))
+	i := slices.IndexFunc(db.Statements(), func(st *db.Statement) bool { return st.Name == statement })
+	form, ok := db.Statements()[i].Form(serverOf(l.Profile.Flavour))
 	if !ok {
 		l.t.Fatalf("no form of %s", statement)
 	}
@@ -234,7 +234,7 @@ var signatures = []struct {
 			l.t.Errorf("db1 counts %v", rows)
 		}
 		for node, want := range map[string]bool{"db1": true, "db2": false} {
-			if _, ok := deadlock.Parse(l.query(node, "latest deadlock")[0][2], time.Now()); ok != want {
+			if _, ok := innodb.ParseDeadlock(l.query(node, "latest deadlock")[0][2], time.Now()); ok != want {
 				l.t.Errorf("%s describes a deadlock: %t", node, ok)
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/server/doctor"
+	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )

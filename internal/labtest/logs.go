@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
 )
 
 // HasNoTrace is for the log of a server with which all went well. A line that it has too is no evidence of anything.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -30,7 +31,7 @@ type Person struct {
 	Again int      // how often to retry after a refusal
 	More  string   // added to config.toml
 	// Hosts and state replace the lab's hosts and the account's state directory, if set.
-	Hosts *actions.Hosts
+	Hosts *inventory.Hosts
 	State string
 
 	mutex    sync.Mutex
@@ -157,7 +158,7 @@ func Config(t *testing.T, c *cluster.Cluster, more string) string {
 }
 
 // Hosts returns the access to the cluster's hosts.
-func Hosts(c *cluster.Cluster) actions.Hosts {
+func Hosts(c *cluster.Cluster) inventory.Hosts {
 	h := service.Of(c)
-	return actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
+	return inventory.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 }

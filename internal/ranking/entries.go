@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/slowlog"
+	"github.com/galeratop/galeratop/collector/slowlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )

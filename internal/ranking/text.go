@@ -10,8 +10,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )

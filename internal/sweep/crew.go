@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -106,7 +106,7 @@ func (p *post) work(ctx context.Context, r *actions.Runner, node string) {
 		if p.node = r.Latest().Node(node); reachable(p.node) {
 			err = p.pass(pool.Urgent(ctx, !p.crew.lasting || (p.crew.kills() && !p.doneOnce)), &last)
 		}
-		if ask.Broken(err) {
+		if db.Broken(err) {
 			p.close()
 		}
 		p.crew.note(node, &last, nodeState{err: err, ending: last.ending, pending: !p.done})

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/privilege"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,13 +21,13 @@ const (
 
 // denials explains why one server has refused KILLs.
 type denials struct {
-	session *ask.Session
+	session *db.Session
 	name    string
-	has     ask.Privileges // nil until they are needed
+	has     db.Privileges // nil until they are needed
 }
 
 func (d *denials) explain(ctx context.Context, err error) string {
-	code, text, _ := ask.ServerError(err)
+	code, text, _ := db.ServerError(err)
 	switch code {
 	case errKillDenied, errQueryDenied:
 		return explainDenied(&d.session.Server, d.privileges(ctx), code, text)
@@ -40,11 +40,11 @@ func (d *denials) explain(ctx context.Context, err error) string {
 }
 
 // privileges returns the account's global privileges; none if they cannot be read.
-func (d *denials) privileges(ctx context.Context) ask.Privileges {
+func (d *denials) privileges(ctx context.Context) db.Privileges {
 	if d.has == nil {
 		ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 		defer cancel()
-		d.has = ask.Privileges{}
+		d.has = db.Privileges{}
 		_ = d.session.Each(ctx, "SHOW GRANTS", 1, d.has.AddGrant)
 	}
 	return d.has
@@ -52,7 +52,7 @@ func (d *denials) privileges(ctx context.Context) ask.Privileges {
 
 // explainDenied explains errors 1095 and 1979. Servers use them both for a missing privilege and for protected threads;
 // PXC even uses the same message for both, so the account's privileges decide.
-func explainDenied(s *model.Server, has ask.Privileges, code uint16, text string) string {
+func explainDenied(s *model.Server, has db.Privileges, code uint16, text string) string {
 	mayKill := s.Flavour != model.FlavourMariaDB && privilege.Kill.MetBy(s, has.Has)
 	switch {
 	case !strings.Contains(strings.ToLower(text), "not owner"):

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,7 +41,7 @@ func TestARefusedKillNamesTheGrantOrTheProtection(t *testing.T) {
 }
 
 func TestARefusedKillIsNotBlamedOnAPrivilegeThatTheAccountHas(t *testing.T) {
-	for release, has := range map[model.Release]ask.Privileges{
+	for release, has := range map[model.Release]db.Privileges{
 		50744: {"SUPER": true}, 80022: {"CONNECTION_ADMIN": true}, 80407: {"CONNECTION_ADMIN": true, "SYSTEM_USER": true},
 	} {
 		server := &model.Server{Flavour: model.FlavourPXC, Release: release}

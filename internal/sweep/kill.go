@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -44,7 +44,7 @@ func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) (err e
 	var again recheck
 	for i := range victims {
 		err := w.killOne(ctx, victims[i:], &again, out)
-		if ask.Broken(err) {
+		if db.Broken(err) {
 			return err
 		}
 		refusal = cmp.Or(refusal, err)
@@ -111,8 +111,8 @@ const fateMissed, fateHit, fateRefused = '0', '1', '2'
 func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) (refused []*thread, err error) {
 	var fates string
 	began := w.options.Clock()
-	err = w.session.Each(ctx, block(victims), 1, func(r ask.Row) { fates = strings.Clone(r.Raw(0)) })
-	if err != nil && !ask.Broken(err) {
+	err = w.session.Each(ctx, block(victims), 1, func(r db.Row) { fates = strings.Clone(r.Raw(0)) })
+	if err != nil && !db.Broken(err) {
 		return victims, nil
 	}
 	for i, t := range victims {
@@ -173,7 +173,7 @@ func (w *sweeper) killOne(ctx context.Context, victims []*thread, again *recheck
 	}
 	began := w.options.Clock()
 	err := w.session.Exec(ctx, statement(t))
-	if ask.IsServerError(err, errNoThread, errNoQuery) {
+	if db.IsServerError(err, errNoThread, errNoQuery) {
 		w.noteKill(t, statement(t), began, errMissed, out)
 		return nil
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/cost"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -29,7 +29,7 @@ const countersSQL = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_select','Qc
 // readCounters does not rely on the collector, which reads these every ten seconds, and later still on a full node.
 func (r *reader) readCounters(ctx context.Context) (*counters, error) {
 	of := map[string]int64{}
-	if err := r.session.Each(ctx, countersSQL, 2, func(row ask.Row) { of[row.Text(0, 64)] = row.Num(1).V }); err != nil {
+	if err := r.session.Each(ctx, countersSQL, 2, func(row db.Row) { of[row.Text(0, 64)] = row.Num(1).V }); err != nil {
 		return nil, err
 	}
 	var logins model.Counts

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/procedures"
+	"github.com/galeratop/galeratop/collector/db/cost"
+	"github.com/galeratop/galeratop/collector/storedproc"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -109,7 +109,7 @@ func (w *sweeper) killDue(ctx context.Context, out *pass, examines bool) error {
 // examine reads what decides on a statement beyond its row.
 func (w *sweeper) examine(ctx context.Context, read *reading, at time.Time) error {
 	const share = 4 // InnoDB's status may take so many times the bytes that statements may
-	if err := w.markCalls(ctx, read, procedures.Read); err != nil {
+	if err := w.markCalls(ctx, read, storedproc.Read); err != nil {
 		return err
 	}
 	bytes, err := w.readWritten(ctx, read)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -107,7 +107,7 @@ func KillPicked(ctx context.Context, r *actions.Run, n *model.Node, picks Picks)
 		} else {
 			time.Sleep(passInterval / 2)
 		}
-		if ask.Broken(err) {
+		if db.Broken(err) {
 			w.close()
 		}
 	}
@@ -145,7 +145,7 @@ func (all *picked) settle(ctx context.Context, w *sweeper, p *pass, err error, l
 		switch {
 		case a != nil && a.hits > 0:
 			pick.settle(actions.Verifying, "The server accepted the command.")
-		case a != nil && ask.Broken(a.err):
+		case a != nil && db.Broken(a.err):
 			pick.settle(actions.Verifying, "The server did not answer. galeratop checks whether the KILL took effect.")
 		case a != nil && a.err != nil:
 			pick.miss(actions.Wrong, denied.explain(ctx, a.err))

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
 )
 
 // endSessions ends the victims that are clients of a ProxySQL on its admin port, and returns the others. A KILL on the

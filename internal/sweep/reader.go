@@ -11,12 +11,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/innodb"
-	"github.com/galeratop/galeratop/internal/server/procedures"
-	"github.com/galeratop/galeratop/internal/server/sampled"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/cost"
+	"github.com/galeratop/galeratop/collector/innodb"
+	"github.com/galeratop/galeratop/collector/storedproc"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/scrub"
@@ -69,7 +68,7 @@ type reading struct {
 type reader struct {
 	options *actions.Options
 	node    *model.Node
-	session *ask.Session
+	session *db.Session
 	// typed is true for a filter that a person has typed, picked for threads, and withIdle if idle connections matter.
 	typed, picked, withIdle bool
 
@@ -87,7 +86,7 @@ var errOwnThreadsOnly = errors.New("the account lacks PROCESS")
 
 func (r *reader) connect(ctx context.Context) (err error) {
 	if r.session == nil {
-		if r.session, err = sampled.Connect(ctx, r.options.Driver, r.node); err != nil {
+		if r.session, err = db.ConnectSampled(ctx, r.options.Driver, r.node); err != nil {
 			return err
 		}
 	}
@@ -126,11 +125,11 @@ func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
 	}
 	out, limit := &reading{asked: r.options.Clock()}, textLimit(r.node)
 	if r.picked && !r.typed {
-		limit = ask.QueryLimit + 1
+		limit = db.QueryLimit + 1
 	}
 	sql := fmt.Sprintf("SELECT ID, %s, USER, HOST, DB, COMMAND, %s, STATE, LEFT(INFO, %d) AS INFO"+
 		" FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() AND %s", queryID, milliseconds, limit, where)
-	err := r.session.Each(ctx, sql, 9, func(row ask.Row) { out.threads = append(out.threads, r.threadOf(row, limit)) })
+	err := r.session.Each(ctx, sql, 9, func(row db.Row) { out.threads = append(out.threads, r.threadOf(row, limit)) })
 	out.answered = r.options.Clock()
 	out.sinceTransactions = time.Since(r.transactionsAt) + innoDBCache
 	r.addFacts(out)
@@ -143,12 +142,12 @@ func textLimit(n *model.Node) int {
 	return min(max(all/max(int(n.Status().ThreadsRunning.V), 1), least), most)
 }
 
-func (r *reader) threadOf(row ask.Row, limit int) (t thread) {
+func (r *reader) threadOf(row db.Row, limit int) (t thread) {
 	text := row.Raw(8)
 	t.Process = &model.Process{
 		ID: uint64(row.Num(0).V), QueryID: row.Num(1), User: row.Word(2, 128), Host: row.Text(3, 256),
 		DB: row.Word(4, 64), Command: row.Word(5, 32), Time: row.Duration(6, time.Millisecond), State: row.Word(7, 128),
-		Query: scrub.Statement(text, ask.QueryLimit), LongQuery: strings.Clone(text),
+		Query: scrub.Statement(text, db.QueryLimit), LongQuery: strings.Clone(text),
 	}
 	if r.typed { // the filter must see what the person saw
 		t.LongQuery = scrub.Statement(text, limit-1)
@@ -202,9 +201,9 @@ func (r *reader) readTransactions(ctx context.Context) error {
 	}
 	sample := model.Sample{Server: r.session.Server}
 	err := r.readList(func() error {
-		return r.session.AskAll(ctx, ask.Transactions, &sample, ask.Transactions.Cadence.Rows)
+		return r.session.AskAll(ctx, db.Transactions, &sample, db.Transactions.Cadence.Rows)
 	})
-	if ask.Broken(err) {
+	if db.Broken(err) {
 		return err
 	}
 	r.transactions, r.transactionsAt = nil, asked
@@ -218,10 +217,10 @@ func (r *reader) readTransactions(ctx context.Context) error {
 // InnoDB's status is new enough for a statement that began a moment ago.
 func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err error) {
 	status := innodb.Status{Partial: true}
-	err = r.session.Each(ctx, "SHOW ENGINE INNODB STATUS", 3, func(row ask.Row) {
+	err = r.session.Each(ctx, "SHOW ENGINE INNODB STATUS", 3, func(row db.Row) {
 		status, bytes = innodb.Parse(row.Raw(2)), len(row.Raw(2))
 	})
-	if ask.Broken(err) {
+	if db.Broken(err) {
 		return bytes, err
 	}
 	open := make(map[uint64]innodb.Transaction, len(status.Transactions))
@@ -261,7 +260,7 @@ func (r *reader) readAutocommit(ctx context.Context, read *reading) error {
 		" WHERE trx_query IS NOT NULL"
 	inTransaction := map[uint64]model.Flag{}
 	err := r.readList(func() error {
-		return r.session.Each(ctx, sql, 2, func(row ask.Row) {
+		return r.session.Each(ctx, sql, 2, func(row db.Row) {
 			id := uint64(row.Num(0).V)
 			inTransaction[id] = model.On
 			if row.Num(1).V == 1 {
@@ -278,14 +277,14 @@ func (r *reader) readAutocommit(ctx context.Context, read *reading) error {
 			t.inTransaction = model.Off
 		}
 	}
-	if ask.Broken(err) {
+	if db.Broken(err) {
 		return err
 	}
 	return nil
 }
 
 // markCalls finds the threads of a reading that show a sign of running inside a CALL.
-func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures procedures.Reader) (err error) {
+func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures storedproc.Reader) (err error) {
 	const lasts = 5 * time.Second
 	running := make([]model.Process, len(read.threads))
 	for i := range read.threads {
@@ -295,7 +294,7 @@ func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures pr
 		if r.procedures, err = readProcedures(ctx, r.session, running); err != nil {
 			return err
 		}
-		procedures.AddProxied(ctx, r.procedures, r.options.Balancers)
+		storedproc.AddProxied(ctx, r.procedures, r.options.Balancers)
 		r.proceduresAt = time.Now()
 	}
 	calls := overload.CallsAmong(r.procedures, running)

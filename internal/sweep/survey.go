@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/storedproc"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/scrub"
@@ -71,7 +71,7 @@ type visit struct {
 }
 
 // Reader reads more from a node, on the connection of a survey. All nodes are read at the same time.
-type Reader func(context.Context, *ask.Session) error
+type Reader func(context.Context, *db.Session) error
 
 // Look reads the nodes of a hint, and completes it to the selector that covers the most threads. The hint's Form may
 // be cut or empty, and its User empty.
@@ -114,7 +114,7 @@ func (v *visit) look(ctx context.Context, hint *Selector, more []Reader) (err er
 		return err
 	}
 	if !hint.Idle {
-		if err := cmp.Or(v.readAutocommit(ctx, v.reading), v.markCalls(ctx, v.reading, procedures.ReadWithRate)); err != nil {
+		if err := cmp.Or(v.readAutocommit(ctx, v.reading), v.markCalls(ctx, v.reading, storedproc.ReadWithRate)); err != nil {
 			return err
 		}
 	}

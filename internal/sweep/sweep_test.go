@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -29,7 +29,7 @@ var ormStart = "SELECT " + strings.Repeat("o.email AS o_email, ", 200) + "o.id F
 var server = &model.Node{ID: "db1", Sample: &model.Sample{Slow: model.Slow{Transactions: &model.Transactions{}}}}
 
 func listed(command, text string) thread {
-	t := new(reader).threadOf(ask.Row{"7", "70", "web", "web1:1", "app", command, "9000", "", text}, 8000)
+	t := new(reader).threadOf(db.Row{"7", "70", "web", "web1:1", "app", command, "9000", "", text}, 8000)
 	t.Node, t.written = server, model.N(0)
 	return t
 }

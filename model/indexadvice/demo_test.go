@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
@@ -37,7 +37,7 @@ func TestTheAdvisedIndexMendsTheBadDeployment(t *testing.T) {
 		}
 		var then []string
 		for _, n := range s.Nodes {
-			err := inspector.Session(ctx, n.Address, nil, func(ctx context.Context, s *ask.Session) error {
+			err := inspector.Session(ctx, n.Address, nil, func(ctx context.Context, s *db.Session) error {
 				return errors.Join(s.Exec(ctx, "SET SESSION wsrep_OSU_method = 'RSU'"), s.Exec(ctx, first.Cures[0].Change.SQL()))
 			})
 			if err != nil {

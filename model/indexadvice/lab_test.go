@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -25,7 +25,7 @@ func account(user string) func(string) (*mysql.Config, error) {
 
 func nodeOf(n *cluster.Node) *model.Node {
 	config := must(account("lab")(n.Address))
-	s := must(ask.Open(context.Background(), config))
+	s := must(db.Open(context.Background(), config))
 	defer s.Close()
 	return &model.Node{ID: n.Name, Name: n.Name, Address: n.Address, Link: model.LinkUp, Sample: &model.Sample{Server: s.Server}}
 }

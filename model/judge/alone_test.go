@@ -21,7 +21,7 @@ var reserved = []struct {
 }{
 	{"judge.ReadOnly, Rejects or Closed", readsClosingSetting, nil},
 	{"judge.LagOf", limitsQueue, nil},
-	{"judge.StandingOf", selects("Listed"), []string{"model", "collector", "galera", "actions/preflight/gather"}},
+	{"judge.StandingOf", selects("Listed"), []string{"model", "collector", "galera", "collector/preflight/gather"}},
 	{"Ruling.KeptSide", selects("Ongoing", "Sides.Kept"), []string{"apart"}},
 	{"Ruling.Kept", selects("WeightOf"), []string{"actions/nodes", "model/diagnosis/membership", "ui"}}, // they tell of quorum
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/privacy"
@@ -37,7 +38,7 @@ type Env struct {
 	private *privacy.Redactor // nil before the first snapshot
 	learned *model.Snapshot   // the last snapshot the redactor saw
 	// Files holds the option files last read from each node's host. WhyNoFiles is set if they cannot be read.
-	Files      map[string]*actions.NodeOptions
+	Files      map[string]*inventory.NodeOptions
 	WhyNoFiles string
 	// Health lists the checks that can be started here.
 	Health []*HealthCheck

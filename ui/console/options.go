@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/server/counters"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/metrics"
@@ -72,7 +73,7 @@ type Options struct {
 	Rolling    Roller
 	ShortWaits bool // for tests: drain and settle for one second each
 	// Counters reads all status variables; nil without live servers.
-	Counters *counters.Reader
+	Counters *db.CounterReader
 	// Fleet names the clusters that can be switched to. SwitchTo gets one, or "" for their list, and the console then
 	// ends. It is nil for a single cluster.
 	Fleet    []string
@@ -121,7 +122,7 @@ type Acks interface {
 // Files reads the option files on the nodes' hosts; actions.Hosts implements it. It runs remote commands and can take a
 // few seconds.
 type Files interface {
-	Files(ctx context.Context, nodes []*model.Node) []actions.NodeOptions
+	Files(ctx context.Context, nodes []*model.Node) []inventory.NodeOptions
 }
 
 // Preflight says what starting or restarting a node would do. It queries the

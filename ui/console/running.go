@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -21,7 +22,7 @@ type PlanRunner interface {
 	Observe(*model.Snapshot)
 	Start(context.Context, *actions.Plan) Job
 	Watch(*actions.Plan, *kill.Watch) WatchLog
-	Hosts() *actions.Hosts
+	Hosts() *inventory.Hosts
 	// Order reads hosts and the audit log: it is called outside of Update.
 	Order(ctx context.Context, node string, all bool) (actions.HostOrder, error)
 }

@@ -4,8 +4,10 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -13,7 +15,7 @@ import (
 // hostProposal is an operation on a node's host awaiting confirmation.
 type hostProposal struct {
 	cache         *console.HostReadings
-	hosts         *actions.Hosts
+	hosts         *inventory.Hosts
 	node, id      string
 	allHosts      bool // the plan needs the hosts of all nodes
 	session       actions.Session

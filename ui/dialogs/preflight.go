@@ -3,12 +3,12 @@ package dialogs
 import (
 	"fmt"
 
-	"github.com/galeratop/galeratop/actions/preflight"
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/collector/preflight"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/model"
 )
 
 // preflightMode shows the preflight verdict for one node.

@@ -8,7 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

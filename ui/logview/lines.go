@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
-	"github.com/galeratop/galeratop/internal/logs/timeline"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 )
 
 func TestWhatIsKeptOfALogIsBoundedAndEndsWithItsNewestLine(t *testing.T) {

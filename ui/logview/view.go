@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/ui/console"

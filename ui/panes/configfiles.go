@@ -5,7 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
@@ -13,7 +13,7 @@ import (
 )
 
 // filesMsg carries the contents of the option files.
-type filesMsg []actions.NodeOptions
+type filesMsg []inventory.NodeOptions
 
 // WhyNoFiles returns why the option files cannot be read, or "".
 func WhyNoFiles(o *console.Options) string {
@@ -36,7 +36,7 @@ func readFiles(s *console.Console) tea.Cmd {
 // Apply stores the result. A failed read replaces earlier contents, so stale values are never shown as current.
 func (read filesMsg) Apply(s *console.Console) bool {
 	if s.Files == nil {
-		s.Files = make(map[string]*actions.NodeOptions, len(read))
+		s.Files = make(map[string]*inventory.NodeOptions, len(read))
 	}
 	var failed []string
 	for i := range read {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/report"
+	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

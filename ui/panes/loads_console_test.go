@@ -3,7 +3,7 @@ package panes
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -19,7 +19,7 @@ func TestOnlyTheStatementsOfConsolesAreLeftOut(t *testing.T) {
 		{"mon", threads.CausalRead, true},
 		{"mon", "SELECT id FROM shop.orders", false},
 		{"colleague", threads.CausalRead, true},
-		{"colleague", ask.Status.Forms[0].SQL, true},
+		{"colleague", db.Status.Forms[0].SQL, true},
 		{"app", "SHOW GLOBAL STATUS", false},
 	} {
 		p := &model.Process{ID: 7, User: c.user, Command: "Query", Query: c.query}

@@ -7,7 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/server/counters"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -67,7 +67,7 @@ func (m readingMsg) Apply(s *console.Console) bool {
 
 // ask reads a node once for each snapshot, and at most once within pause.
 func (v *nodeView) ask(
-	n *model.Node, pause time.Duration, read func(context.Context, *model.Node) counters.Reading, take func(counters.Reading),
+	n *model.Node, pause time.Duration, read func(context.Context, *model.Node) db.CounterReading, take func(db.CounterReading),
 ) tea.Cmd {
 	if v.s.Paused || v.busy[n.ID] || v.s.Snap.At.Sub(v.asked[n.ID]) <= pause {
 		return nil
@@ -84,7 +84,7 @@ func (v *nodeView) ask(
 }
 
 // caveat says why a node's reading is not what the rest of the screen shows, or returns "".
-func (v *nodeView) caveat(n *model.Node, r *counters.Reading) string {
+func (v *nodeView) caveat(n *model.Node, r *db.CounterReading) string {
 	switch {
 	case v.s.Rewound:
 		return "not of the past: read at " + r.At.Local().Format(time.TimeOnly)

@@ -5,7 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/server/counters"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -18,7 +18,7 @@ const enginePause = 10 * time.Second
 type engineView struct {
 	nodeView
 	console.Listing[engineLine]
-	readings map[string]counters.Reading // by node ID
+	readings map[string]db.CounterReading // by node ID
 	shown    engineLayout
 }
 
@@ -35,7 +35,7 @@ type engineLayout struct {
 }
 
 func newEngineView(base nodeView) console.Pane {
-	v := &engineView{nodeView: base, readings: map[string]counters.Reading{}}
+	v := &engineView{nodeView: base, readings: map[string]db.CounterReading{}}
 	v.Of, v.List = "lines", &table.Table[engineLine]{
 		Columns: []table.Column[engineLine]{{
 			Title: "SHOW ENGINE INNODB STATUS", Min: 25, Cell: func(l *engineLine) (string, draw.Style) { return l.text, "" },
@@ -52,7 +52,7 @@ func (v *engineView) Next(s *console.Console) tea.Cmd {
 	if n == nil {
 		return nil
 	}
-	return v.ask(n, enginePause, s.Opt.Counters.InnoDB, func(r counters.Reading) { v.readings[n.ID] = r })
+	return v.ask(n, enginePause, s.Opt.Counters.InnoDB, func(r db.CounterReading) { v.readings[n.ID] = r })
 }
 
 func (v *engineView) Refresh() {
@@ -64,7 +64,7 @@ func (v *engineView) Refresh() {
 		v.List.Unselect() // a selected line would stay on the screen
 	}
 	var lines []engineLine
-	for _, line := range counters.Lines(now.text, now.private) {
+	for _, line := range db.EngineStatusLines(now.text, now.private) {
 		for _, part := range draw.Wrap(line, max(now.width-3, 20), 1000) {
 			lines = append(lines, engineLine{uint64(len(lines)), part})
 		}

@@ -9,7 +9,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/server/counters"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -21,14 +21,14 @@ import (
 type statusView struct {
 	nodeView
 	console.Listing[string]
-	series   map[string]*counters.Series // by node ID
-	pins     *table.Prefs                // its Columns are the pinned names
-	values   bool                        // in place of rates
-	changing bool                        // only the variables that change
+	series   map[string]*db.CounterSeries // by node ID
+	pins     *table.Prefs                 // its Columns are the pinned names
+	values   bool                         // in place of rates
+	changing bool                         // only the variables that change
 }
 
 func newStatusView(base nodeView) console.Pane {
-	v := &statusView{nodeView: base, series: map[string]*counters.Series{}, pins: base.s.PrefsFor("pinned counters")}
+	v := &statusView{nodeView: base, series: map[string]*db.CounterSeries{}, pins: base.s.PrefsFor("pinned counters")}
 	v.Of, v.List = "status variables", &table.Table[string]{
 		Frozen: 2, Hide: v.hides,
 		Key:  func(name *string) table.RowKey { return table.RowKey{Node: *name} },
@@ -39,9 +39,9 @@ func newStatusView(base nodeView) console.Pane {
 	return v
 }
 
-func (v *statusView) of(n *model.Node) *counters.Series {
+func (v *statusView) of(n *model.Node) *db.CounterSeries {
 	if v.series[n.ID] == nil {
-		v.series[n.ID] = &counters.Series{}
+		v.series[n.ID] = &db.CounterSeries{}
 	}
 	return v.series[n.ID]
 }
@@ -85,7 +85,7 @@ func (v *statusView) hides(name *string) bool {
 	return v.changing && !v.pins.Columns[*name] && !slices.ContainsFunc(v.s.Snap.Nodes, changes)
 }
 
-func (v *statusView) asRate(name string) bool { return !v.values && !counters.IsLevel(name) }
+func (v *statusView) asRate(name string) bool { return !v.values && !db.IsLevel(name) }
 
 func (v *statusView) typical(n *model.Node, name string) model.Real {
 	return medianOf(v.of(n).Points(name, v.asRate(name), smoothTicks))
@@ -118,7 +118,7 @@ func (v *statusView) cell(n *model.Node, name string) (string, draw.Style) {
 		return "hidden", e.St.Dim
 	case numeric && v.asRate(name):
 		text = amount(name, rate) + "/s"
-	case numeric && counters.InBytes(name):
+	case numeric && db.InBytes(name):
 		text = amount(name, value)
 	}
 	if v.standsOut(n, name) {
@@ -129,7 +129,7 @@ func (v *statusView) cell(n *model.Node, name string) (string, draw.Style) {
 
 // amount writes a value or a rate of a variable. The rate of a level that is not known as one can be negative.
 func amount(name string, x model.Real) string {
-	if x.Known && counters.InBytes(name) {
+	if x.Known && db.InBytes(name) {
 		return draw.Bytes(x.V) + "B"
 	}
 	return draw.Rate(x)

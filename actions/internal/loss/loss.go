@@ -5,7 +5,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -44,10 +45,10 @@ func DiscardWords(name string) string { return "discard the data of " + name }
 func UnsavedWords(name string) string { return "skip the unsaved writes of " + name }
 
 // Of judges the node of an order. r is the reading of its host.
-func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
+func Of(s *model.Snapshot, o *actions.HostOrder, r *inventory.Reading) Verdict {
 	n, log := s.Node(o.Node), o.Logs[o.Node]
 	at := positionOf(n, r)
-	differs := apart.Why(s, n.ID, at)
+	differs := splitbrain.Why(s, n.ID, at)
 	givenUp := slices.Contains(o.Losers, n.ID) || HasDiverged(s, n.ID)
 	switch restored := WhyRestored(r, log); {
 	case r.State.Empty:
@@ -62,7 +63,7 @@ func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
 		return Verdict{Unknown, "galeratop verify has found rows on it that differ"}
 	case givenUp:
 		return Verdict{Writes, "it may have writes that the cluster lacks"}
-	case apart.PositionMismatch(s, n.ID, at) != "":
+	case splitbrain.PositionMismatch(s, n.ID, at) != "":
 		return Verdict{Writes, differs}
 	case differs != "":
 		return Verdict{Unknown, differs}
@@ -80,9 +81,9 @@ func HasDiverged(s *model.Snapshot, id string) bool {
 }
 
 // byLogs tells whether the error logs place a node's position in the cluster's history.
-func byLogs(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *actions.Reading) Verdict {
+func byLogs(s *model.Snapshot, n *model.Node, logs map[string]*splitbrain.Log, r *inventory.Reading) Verdict {
 	log, at := logs[n.ID], r.Position()
-	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == apart.Shared }
+	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == splitbrain.Shared }
 	switch {
 	case n.Up() || r.State.Server.Value.Running:
 		return Verdict{Unknown, "its server still runs"}
@@ -100,19 +101,19 @@ func byLogs(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *act
 	return Verdict{Behind, untraceable}
 }
 
-func isDamaged(n *model.Node, r *actions.Reading) bool {
+func isDamaged(n *model.Node, r *inventory.Reading) bool {
 	return r.Broken != "" || n.Flaw(model.FlawDamaged) != nil
 }
 
-func positionOf(n *model.Node, r *actions.Reading) apart.Position {
+func positionOf(n *model.Node, r *inventory.Reading) splitbrain.Position {
 	if n.Up() {
-		return apart.PositionOf(n)
+		return splitbrain.PositionOf(n)
 	}
-	return apart.Position{History: r.Position().UUID, Seqno: r.Position().Seqno}
+	return splitbrain.Position{History: r.Position().UUID, Seqno: r.Position().Seqno}
 }
 
 // WhyRestored returns the evidence that somebody has put older data on a stopped node, or "". log may be nil.
-func WhyRestored(r *actions.Reading, log *apart.Log) string {
+func WhyRestored(r *inventory.Reading, log *splitbrain.Log) string {
 	at, saved := r.Position(), r.State.Grastate.Value
 	noCrash := saved == nil || saved.Exact()
 	outvoted := saved != nil && log != nil && log.Reason == model.ExitOutvoted // that clears its history too
@@ -121,7 +122,7 @@ func WhyRestored(r *actions.Reading, log *apart.Log) string {
 		return ""
 	case r.State.Backup && !outvoted:
 		return "its data directory was filled from a backup"
-	case log.RolledBack(apart.Position{History: at.UUID, Seqno: at.Seqno}, noCrash):
+	case log.RolledBack(splitbrain.Position{History: at.UUID, Seqno: at.Seqno}, noCrash):
 		return "its data is older than its error log says, as after a restore"
 	}
 	return ""

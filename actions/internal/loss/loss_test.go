@@ -4,14 +4,15 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestOnlyADirectoryWithoutADatabaseHasNothingToKeep(t *testing.T) {
 	s := &model.Snapshot{Nodes: []*model.Node{{ID: "db1", Name: "db1", Link: model.LinkDown}}}
 	for empty, want := range map[bool]Kind{true: Empty, false: Behind} {
-		r := &actions.Reading{Node: "db1", State: &host.State{Empty: empty}}
+		r := &inventory.Reading{Node: "db1", State: &host.State{Empty: empty}}
 		if v := Of(s, &actions.HostOrder{Node: "db1", Contained: true}, r); v.Kind != want {
 			t.Errorf("empty is %v: got %+v, want kind %d", empty, v, want)
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/progress"
 )
@@ -55,12 +56,12 @@ func ByBackup(s *model.Snapshot, o actions.HostOrder, mayStart Judge) bool {
 	return mayStart(s, o).Verdict == actions.Met
 }
 
-func readingOf(o actions.HostOrder, node string) *actions.Reading {
-	all := slices.DeleteFunc(slices.Clone(o.Readings), func(r *actions.Reading) bool { return r.Node != node })
+func readingOf(o actions.HostOrder, node string) *inventory.Reading {
+	all := slices.DeleteFunc(slices.Clone(o.Readings), func(r *inventory.Reading) bool { return r.Node != node })
 	if len(all) == 0 {
 		return nil
 	}
-	return slices.MaxFunc(all, func(a, b *actions.Reading) int { return a.At.Compare(b.At) })
+	return slices.MaxFunc(all, func(a, b *inventory.Reading) int { return a.At.Compare(b.At) })
 }
 
 func canDonate(n *model.Node) bool {
@@ -72,7 +73,7 @@ func canDonate(n *model.Node) bool {
 }
 
 // isPlain reports whether a host's programs were read, and it encrypts no SST: the methods differ in that.
-func isPlain(r *actions.Reading) bool {
+func isPlain(r *inventory.Reading) bool {
 	if r == nil || r.Start == nil || r.Start.Options.Value.Values == nil {
 		return false
 	}

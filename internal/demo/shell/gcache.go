@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/demo/group"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 var le = binary.LittleEndian

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -52,7 +53,7 @@ func readyAgent(t *testing.T) string {
 func actOnLab(t *testing.T, c *cluster.Cluster, f *labtest.Front, id string) actions.Result {
 	t.Helper()
 	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(t.Context(), labtest.Target(t, a, c, f.TOML()), actions.Hosts{},
+	w, stop, err := a.Walkthrough(t.Context(), labtest.Target(t, a, c, f.TOML()), inventory.Hosts{},
 		actiontest.TempAudit(t), false, 0)
 	actiontest.Must(t, err)
 	defer stop()

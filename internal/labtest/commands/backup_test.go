@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/backup"

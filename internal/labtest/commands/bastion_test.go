@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/report"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/report"
-	"github.com/galeratop/galeratop/verify"
 )
 
 // keepInserting inserts into a table until the test ends.

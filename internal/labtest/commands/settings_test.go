@@ -18,14 +18,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/doctor"
+	"github.com/galeratop/galeratop/collector/report"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/report"
-	"github.com/galeratop/galeratop/verify"
 )
 
 var otherBuild = flag.String("program", "", "the build that meets the drawn settings (default: this one)")

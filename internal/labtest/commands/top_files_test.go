@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/logs/slowlog"
+	"github.com/galeratop/galeratop/collector/slowlog"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )

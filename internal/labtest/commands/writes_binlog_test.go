@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
 
 func logging(tb testing.TB, nodes int, gcache string) *cluster.Cluster {

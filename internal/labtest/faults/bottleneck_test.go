@@ -15,9 +15,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -169,13 +169,13 @@ func (l *bottleneckLab) awaitTrouble() {
 }
 
 // coldCheck returns the snapshot on which a check that has just started would give its verdict.
-func coldCheck(t *testing.T, seeds []string, hosts actions.Hosts) *model.Snapshot {
+func coldCheck(t *testing.T, seeds []string, hosts inventory.Hosts) *model.Snapshot {
 	all := coldSnapshots(t, seeds, "mon", hosts)
 	return all[len(all)-1]
 }
 
 // coldSnapshots returns all that such a check sees.
-func coldSnapshots(t *testing.T, seeds []string, user string, hosts actions.Hosts) []*model.Snapshot {
+func coldSnapshots(t *testing.T, seeds []string, user string, hosts inventory.Hosts) []*model.Snapshot {
 	o := collector.Options{
 		Seeds: seeds, Interval: 500 * time.Millisecond,
 		Driver: func(address string) (*mysql.Config, error) {
@@ -206,15 +206,15 @@ func coldSnapshots(t *testing.T, seeds []string, user string, hosts actions.Host
 
 // coldChecks runs two checks side by side, one with access to the hosts and one without.
 func (l *bottleneckLab) coldChecks() (withHost, alone *model.Snapshot) {
-	check := func(how string, hosts actions.Hosts) *model.Snapshot {
+	check := func(how string, hosts inventory.Hosts) *model.Snapshot {
 		began := time.Now()
 		s := coldCheck(l.T, l.c.Addresses()[:1], hosts)
 		l.Logf("%s, %.1f s, %s: %s", how, time.Since(began).Seconds(), causeIn(s), s.Headline.Text)
 		return s
 	}
 	var both sync.WaitGroup
-	both.Go(func() { withHost = check("host", actions.Hosts{Transport: host.Transport{Prefix: []string{}}}) })
-	both.Go(func() { alone = check("SQL", actions.Hosts{}) })
+	both.Go(func() { withHost = check("host", inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}) })
+	both.Go(func() { alone = check("SQL", inventory.Hosts{}) })
 	both.Wait()
 	return withHost, alone
 }

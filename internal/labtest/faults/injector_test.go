@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -281,10 +281,10 @@ func (r *staging) play(truth *incident) (withHost, alone *model.Snapshot) {
 	r.slowest.Store(0)
 	began := time.Now()
 	var both sync.WaitGroup
-	local := actions.Hosts{Transport: host.Transport{Prefix: []string{}}}
+	local := inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}
 	var byHost, bySQL []*model.Snapshot
 	both.Go(func() { byHost = coldSnapshots(r.T, r.c.Addresses(), "watcher", local) })
-	both.Go(func() { bySQL = coldSnapshots(r.T, r.c.Addresses(), "watcher", actions.Hosts{}) })
+	both.Go(func() { bySQL = coldSnapshots(r.T, r.c.Addresses(), "watcher", inventory.Hosts{}) })
 	both.Wait()
 	truth.met = r.meets(time.Since(began))
 	if slices.ContainsFunc(truth.faults, func(f injected) bool { return f.recurs }) {

@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
@@ -28,7 +29,7 @@ type cutLab struct {
 	cuts map[[2]string]bool // from, to
 }
 
-var thisHost = actions.Hosts{Transport: host.Transport{Prefix: []string{}}}
+var thisHost = inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}
 
 // regrouped is longer than the lab's evs.inactive_timeout and the views that follow it.
 const regrouped = 14 * time.Second
@@ -114,7 +115,7 @@ func (l *cutLab) steadyChecks() (withHosts, alone *model.Snapshot, views map[str
 	for range 4 {
 		views, before := l.loggedViews()
 		withHosts = coldCheck(l.T, l.c.Addresses(), thisHost)
-		alone = coldCheck(l.T, l.c.Addresses(), actions.Hosts{})
+		alone = coldCheck(l.T, l.c.Addresses(), inventory.Hosts{})
 		if _, after := l.loggedViews(); after == before {
 			return withHosts, alone, views
 		}

@@ -20,10 +20,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/go-sql-driver/mysql"
 )
 
 // startShop returns a cluster with the package's own limits and timeouts, and with the README's account.
@@ -166,7 +167,7 @@ func execute(ctx context.Context, conn *sql.Conn, values *strings.Replacer, stat
 // leaves half a transaction open, and must not be put down to a kill.
 func dropIfNotReady(conn *sql.Conn, err error) {
 	const notReady = 1047
-	if ask.IsServerError(err, notReady) {
+	if db.IsServerError(err, notReady) {
 		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
@@ -137,7 +137,7 @@ func (p *pileUp) wait(c *sql.Conn, statement string) {
 	switch _, err := c.ExecContext(context.Background(), statement); {
 	case err == nil:
 		p.served.Add(1)
-	case ask.IsServerError(err, interrupted, underGalera, killed), errors.Is(err, mysql.ErrInvalidConn):
+	case db.IsServerError(err, interrupted, underGalera, killed), errors.Is(err, mysql.ErrInvalidConn):
 		p.interrupted.Add(1)
 	}
 }

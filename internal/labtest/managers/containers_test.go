@@ -15,8 +15,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
@@ -164,7 +165,7 @@ func (l *containerLab) recover(p *labtest.Person) {
 	})
 }
 
-func (l *containerLab) inspect(name string) *actions.Reading {
+func (l *containerLab) inspect(name string) *inventory.Reading {
 	hosts := inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{})))
 	return hosts.Inspect(l.t.Context(), &model.Node{Address: name + ":3306"}, time.Now)
 }

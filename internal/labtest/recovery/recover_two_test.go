@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -19,7 +19,7 @@ import (
 
 // serviceByFiles returns hosts whose commands are real processes, so that they can be locked. A start asks the test
 // through a file, and takes a while, as a real one does. started returns what was asked for.
-func serviceByFiles(t *testing.T, c *cluster.Cluster) (hosts actions.Hosts, started func() []string) {
+func serviceByFiles(t *testing.T, c *cluster.Cluster) (hosts inventory.Hosts, started func() []string) {
 	t.Helper()
 	dir := t.TempDir()
 	const ask = `echo "$1 $2" >>"$0/asked"; while [ ! -e "$0/$2" ]; do sleep 0.2; done`

@@ -12,12 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
-	"github.com/galeratop/galeratop/report"
 )
 
 // paste sends a statement unchanged. The lab's own Exec would spell it for the provider plugin.

@@ -20,9 +20,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
@@ -347,12 +348,12 @@ func (b *bench) planStart(ctx context.Context, s *editedStart, n *cluster.Node) 
 		return errors.New(why)
 	}
 	node := snapshot.Nodes[slices.IndexFunc(snapshot.Nodes, func(o *model.Node) bool { return o.Address == n.Address })]
-	hosts := &actions.Hosts{
+	hosts := &inventory.Hosts{
 		Transport: host.Transport{Prefix: []string{}}, DefaultsFile: func(string) string { return n.DefaultsFile },
 	}
 	reading := hosts.Inspect(ctx, node, time.Now)
 	s.allowed = service.MayStart(snapshot, actions.HostOrder{
-		ID: service.Start, Node: node.ID, Hosts: hosts, Readings: []*actions.Reading{reading},
+		ID: service.Start, Node: node.ID, Hosts: hosts, Readings: []*inventory.Reading{reading},
 	})
 	return nil
 }

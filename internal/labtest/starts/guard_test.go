@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 

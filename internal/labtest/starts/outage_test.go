@@ -13,8 +13,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
@@ -98,7 +98,7 @@ func troubles(n *cluster.Node) string {
 
 func (l *outageLab) coldCheck() *model.Snapshot {
 	lab := service.Of(l.c)
-	hosts := actions.Hosts{Transport: lab.Way, DefaultsFile: lab.DefaultsFile}
+	hosts := inventory.Hosts{Transport: lab.Way, DefaultsFile: lab.DefaultsFile}
 	hosts.Transport.Through = func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 		if argv[0] != "journalctl" && argv[0] != "dmesg" {
 			return lab.Way.Through(ctx, name, argv, stdout, stderr)

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/server/doctor"
-	"github.com/galeratop/galeratop/internal/server/sudoers"
+	"github.com/galeratop/galeratop/collector/doctor"
+	"github.com/galeratop/galeratop/collector/host/sudoers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 )
@@ -36,25 +36,25 @@ func init() {
 // AtOnce is the change of an index by a plain ALTER, with its forecast for these servers as they are loaded now.
 type AtOnce struct {
 	Change ddl.IndexChange
-	Stall  impact.Range // of all writes; one node takes as long by itself
+	Stall  ddlimpact.Range // of all writes; one node takes as long by itself
 	Copies Copies
 	Called bool // stored procedures may run on the table
 	Preset bool // galeratop has chosen this way, and so must not abort a CALL
-	notes  []impact.Note
+	notes  []ddlimpact.Note
 }
 
 // Forecast times a read of the table, and looks for what is in the way. The copies must be Known.
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
-	j, err := Judge(ctx, r, f.script()[0], impact.Options{Private: true})
+	j, err := Judge(ctx, r, f.script()[0], ddlimpact.Options{Private: true})
 	f.Called = all.mayBeCalled(ctx, r, change.Table)
 	if err != nil {
-		f.notes = []impact.Note{{Verdict: impact.Unknown, Text: model.Printable(err.Error(), 300)}}
+		f.notes = []ddlimpact.Note{{Verdict: ddlimpact.Unknown, Text: model.Printable(err.Error(), 300)}}
 		return f
 	}
 	f.notes = slices.Concat(j.result().Blockers, j.result().Notes)
 	if f.halfDone() { // Plan has its own check for the differences that matter
-		f.notes = slices.DeleteFunc(f.notes, func(n impact.Note) bool { return n.Code == impact.Differs })
+		f.notes = slices.DeleteFunc(f.notes, func(n ddlimpact.Note) bool { return n.Code == ddlimpact.Differs })
 	}
 	if stall := j.result().Stall; stall.High > f.Stall.High || !f.halfDone() {
 		f.Stall = stall
@@ -63,7 +63,7 @@ func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, al
 }
 
 // Obstructed reports whether something was in the way, so that another forecast may differ.
-func (f *AtOnce) Obstructed() bool { return impact.Worst(f.notes) > impact.Harmless }
+func (f *AtOnce) Obstructed() bool { return ddlimpact.Worst(f.notes) > ddlimpact.Harmless }
 
 // builtOn reports whether a copy has the change, even if its index is still hidden.
 func (f *AtOnce) builtOn(c Copy) bool {
@@ -132,7 +132,7 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	return p
 }
 
-func (f *AtOnce) addObstacles(p *actions.Plan, notes []impact.Note) {
+func (f *AtOnce) addObstacles(p *actions.Plan, notes []ddlimpact.Note) {
 	p.Add(f.Copies.MayAlter())
 	obstacles := strings.Join(addNotes(p, notes), "; ")
 	p.Add(actions.Require(obstacles == "", "nothing is in its way", obstacles).RefusedAs(CodeNotHarmless))

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
@@ -130,14 +130,14 @@ func checkNoneOlder(
 		"trx_autocommit_non_locking AS lone_select, trx_rows_modified FROM information_schema.INNODB_TRX"
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	s, err := ask.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
+	s, err := db.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
 	if err != nil {
 		return err
 	}
 	defer s.Close()
 	var older int64
 	seconds := int64(time.Since(since).Seconds()) // rounded down, since the server counts whole seconds
-	err = s.Each(ctx, sql, 4, func(row ask.Row) {
+	err = s.Each(ctx, sql, 4, func(row db.Row) {
 		thread, age, autocommit := row.Num(0).V, row.Num(1).Or(seconds), row.Num(2).V == 1
 		isOlder := thread != 0 && age >= seconds
 		if isOlder && !autocommit && counts(row.Num(3).V) {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/galera"
@@ -55,12 +55,12 @@ func Title(c ddl.IndexChange) string {
 }
 
 // Takes estimates how long the node applies nothing. Its copy must have been read.
-func (t Turn) Takes() impact.Range {
+func (t Turn) Takes() ddlimpact.Range {
 	table := t.Copies.On(t.Node).Table
 	if t.Change.Drop || t.Change.HiddenIn(table.Table) {
-		return impact.Range{}
+		return ddlimpact.Range{}
 	}
-	return impact.IndexTime(table, t.Change.Index)
+	return ddlimpact.IndexTime(table, t.Change.Index)
 }
 
 // Plan returns the plan for a node that is drained and desynced.

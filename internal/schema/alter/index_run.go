@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/catalog"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -145,7 +145,7 @@ func (t Turn) amongWriters(ctx context.Context, l *actions.Link) actions.Outcome
 	defer cancel()
 	for end := time.Now().Add(lockWait); ; time.Sleep(pause) {
 		err := l.DropIfBroken(l.Session.Exec(ctx, ran[1]))
-		code, text, answered := ask.ServerError(err)
+		code, text, answered := db.ServerError(err)
 		switch {
 		case !answered:
 			const text = "galeratop is checking whether the change was made."

@@ -8,12 +8,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/ddl/script"
@@ -35,27 +35,27 @@ func init() {
 
 // Judged is one statement with its forecast.
 type Judged struct {
-	Report  *impact.Report
-	options impact.Options
+	Report  *ddlimpact.Report
+	options ddlimpact.Options
 }
 
 // Judge forecasts a statement. Of the options, the snapshot and the connections are optional.
-func Judge(ctx context.Context, r *actions.Runner, sql string, o impact.Options) (*Judged, error) {
+func Judge(ctx context.Context, r *actions.Runner, sql string, o ddlimpact.Options) (*Judged, error) {
 	o.Snapshot = cmp.Or(o.Snapshot, r.Latest())
-	o.Open = func(ctx context.Context, n *model.Node) (*ask.Session, error) {
-		return ask.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
+	o.Open = func(ctx context.Context, n *model.Node) (*db.Session, error) {
+		return db.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
 	}
-	report, err := impact.Judge(ctx, []script.Statement{{Line: 1, Text: sql}}, o)
+	report, err := ddlimpact.Judge(ctx, []script.Statement{{Line: 1, Text: sql}}, o)
 	return &Judged{report, o}, err
 }
 
-func (j *Judged) result() *impact.Result { return j.Report.Statements[0] }
+func (j *Judged) result() *ddlimpact.Result { return j.Report.Statements[0] }
 
 // Runnable reports whether it may run as it is, on all nodes at once.
 func (j *Judged) Runnable() bool {
 	r := j.result()
 	alters := r.Kind == ddl.AlterTable && strings.HasPrefix(strings.ToUpper(r.SQL), "ALTER")
-	return alters && r.Algorithm == ddl.Instant && r.Verdict == impact.Harmless
+	return alters && r.Algorithm == ddl.Instant && r.Verdict == ddlimpact.Harmless
 }
 
 // onlyInstant makes the servers refuse if the forecast is wrong.
@@ -75,17 +75,17 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 }
 
 // addNotes adds the harmless notes to the effects of a plan, and returns the others.
-func addNotes(p *actions.Plan, notes []impact.Note) (obstacles []string) {
-	var same lists.Groups[impact.Note, string]
+func addNotes(p *actions.Plan, notes []ddlimpact.Note) (obstacles []string) {
+	var same lists.Groups[ddlimpact.Note, string]
 	for _, n := range notes {
-		same.Add(impact.Note{Code: n.Code, Verdict: n.Verdict, Text: n.Text}, n.Node)
+		same.Add(ddlimpact.Note{Code: n.Code, Verdict: n.Verdict, Text: n.Text}, n.Node)
 	}
 	for _, n := range same.Keys {
 		on := humanize.And(same.Of[n])
 		switch {
-		case n.Verdict != impact.Harmless:
+		case n.Verdict != ddlimpact.Harmless:
 			obstacles = append(obstacles, strings.TrimPrefix(on+": "+n.Text, ": "))
-		case n.Code == impact.DeletesRows, n.Code == impact.Diverges, n.Code == impact.NotReplicated:
+		case n.Code == ddlimpact.DeletesRows, n.Code == ddlimpact.Diverges, n.Code == ddlimpact.NotReplicated:
 			risk.Add(p, noteOn(on, n.Text))
 		default:
 			p.Effects = append(p.Effects, noteOn(on, n.Text))

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
@@ -13,7 +13,7 @@ import (
 func TestOnlyAHarmlessInstantAlterRunsAndOnlyWhereWritesAreTaken(t *testing.T) {
 	type (
 		world  = actiontest.World
-		result = impact.Result
+		result = ddlimpact.Result
 	)
 	for name, c := range map[string]struct {
 		change     func(world, *result)
@@ -22,15 +22,15 @@ func TestOnlyAHarmlessInstantAlterRunsAndOnlyWhereWritesAreTaken(t *testing.T) {
 		"it is instant":          {func(world, *result) {}, "db1", ""},
 		"the first node reads":   {func(w world, _ *result) { w.Set(1, "read_only", "ON") }, "db2", ""},
 		"no node is Primary":     {func(w world, _ *result) { w.LoseQuorum() }, "", actions.CodeUnreachable},
-		"something is unknown":   {func(_ world, r *result) { r.Verdict = impact.Unknown }, "db1", CodeNotHarmless},
-		"a lock is in the way":   {func(_ world, r *result) { r.Verdict = impact.Stalls }, "db1", CodeNotHarmless},
+		"something is unknown":   {func(_ world, r *result) { r.Verdict = ddlimpact.Unknown }, "db1", CodeNotHarmless},
+		"a lock is in the way":   {func(_ world, r *result) { r.Verdict = ddlimpact.Stalls }, "db1", CodeNotHarmless},
 		"it copies the table":    {func(_ world, r *result) { r.Algorithm = ddl.Copy }, "db1", CodeNotHarmless},
 		"it takes no ALGORITHM=": {func(_ world, r *result) { r.SQL = "DROP INDEX by_a ON t" }, "db1", CodeNotHarmless},
 	} {
 		w := actiontest.Group(model.FlavourMariaDB)
-		r := &result{SQL: "alter table t add c int", Schema: "a`b", Kind: ddl.AlterTable, Algorithm: ddl.Instant, Verdict: impact.Harmless}
+		r := &result{SQL: "alter table t add c int", Schema: "a`b", Kind: ddl.AlterTable, Algorithm: ddl.Instant, Verdict: ddlimpact.Harmless}
 		c.change(w, r)
-		j := &Judged{Report: &impact.Report{Statements: []*result{r}}}
+		j := &Judged{Report: &ddlimpact.Report{Statements: []*result{r}}}
 		p := j.Plan(w.Snapshot, actions.Session{})
 		var step actions.Step
 		if len(p.Steps) > 0 {

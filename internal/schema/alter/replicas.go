@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -47,7 +47,7 @@ func (f *AtOnce) planRepetition(s *model.Snapshot, session actions.Session) *act
 	risk.Add(p, FailsCommits)
 	p.Effects = append(p.Effects, "The nodes have the change, and only write the statement to their binary logs.")
 	// Its lock on the table admits readers and writers, so it aborts no open transaction.
-	notes := slices.DeleteFunc(slices.Clone(f.notes), func(n impact.Note) bool { return n.Code == impact.Transaction })
+	notes := slices.DeleteFunc(slices.Clone(f.notes), func(n ddlimpact.Note) bool { return n.Code == ddlimpact.Transaction })
 	f.addObstacles(p, notes)
 	return p
 }

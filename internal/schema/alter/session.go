@@ -7,8 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/dial"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -42,7 +41,7 @@ func ensure(ctx context.Context, l *actions.Link, all []variable) (ran []string,
 	if l.Session == nil {
 		return nil, errLost
 	}
-	if err := l.Exec(ctx, dial.AsClients); err != nil { // the change was judged with the site's settings
+	if err := l.Exec(ctx, db.AsClients); err != nil { // the change was judged with the site's settings
 		return nil, err
 	}
 	for _, v := range all {
@@ -66,7 +65,7 @@ func ensure(ctx context.Context, l *actions.Link, all []variable) (ran []string,
 
 func (v variable) holds(ctx context.Context, l *actions.Link) (bool, error) {
 	now := ""
-	err := l.DropIfBroken(l.Session.Rows(ctx, "SELECT @@session."+v.name, 1, func(r ask.Row) { now = r.Text(0, 32) }))
+	err := l.DropIfBroken(l.Session.Rows(ctx, "SELECT @@session."+v.name, 1, func(r db.Row) { now = r.Text(0, 32) }))
 	if v.value == "ON" { // a switch reads as 1
 		return model.ParseFlag(now) == model.On, err
 	}

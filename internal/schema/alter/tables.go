@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/catalog"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/privilege"
+	"github.com/galeratop/galeratop/collector/storedproc"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/permit"
-	"github.com/galeratop/galeratop/internal/server/privilege"
-	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 )
@@ -55,7 +55,7 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 	if !c.Node.Up() {
 		return errSilent
 	}
-	s, err := ask.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
+	s, err := db.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 		return errors.New("another server answers at its address")
 	}
 	granted := false
-	err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) {
+	err = s.Each(ctx, "SHOW GRANTS", 1, func(r db.Row) {
 		granted = granted || privilege.May(r.Raw(0), "ALTER", name.Schema, name.Table)
 	})
 	c.LacksAlter = err == nil && !granted
@@ -89,12 +89,12 @@ func (all Copies) mayBeCalled(ctx context.Context, r *actions.Runner, name ddl.N
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	return slices.ContainsFunc(all, func(c Copy) bool {
-		s, err := ask.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
+		s, err := db.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
 		if err != nil {
 			return true
 		}
 		defer s.Close()
-		return procedures.MayUse(ctx, s, name.Table)
+		return storedproc.MayUse(ctx, s, name.Table)
 	})
 }
 

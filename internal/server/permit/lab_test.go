@@ -7,9 +7,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/internal/server/permit"
-	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -93,10 +93,10 @@ func TestPlansCheckPrivilegesOnARealCluster(t *testing.T) {
 // with SUPER. It checks the privilege before the value, so a value that cannot be computed changes nothing.
 func variablesNeedWhatIsListed(t *testing.T, n *cluster.Node) {
 	t.Helper()
-	open := func(user string) *ask.Session {
+	open := func(user string) *db.Session {
 		cfg, err := actiontest.LabUser(user)(n.Address)
 		actiontest.Must(t, err)
-		s, err := ask.Open(t.Context(), cfg)
+		s, err := db.Open(t.Context(), cfg)
 		actiontest.Must(t, err)
 		t.Cleanup(s.Close)
 		return s
@@ -105,9 +105,9 @@ func variablesNeedWhatIsListed(t *testing.T, n *cluster.Node) {
 	var names []string
 	const list = "SELECT LOWER(VARIABLE_NAME) FROM information_schema.SYSTEM_VARIABLES " +
 		"WHERE READ_ONLY = 'NO' AND VARIABLE_SCOPE <> 'SESSION ONLY'"
-	actiontest.Must(t, plain.Each(t.Context(), list, 1, func(r ask.Row) { names = append(names, r.Text(0, 64)) }))
-	denied := func(s *ask.Session, sql string) (text string, is bool) {
-		code, text, _ := ask.ServerError(s.Exec(t.Context(), sql))
+	actiontest.Must(t, plain.Each(t.Context(), list, 1, func(r db.Row) { names = append(names, r.Text(0, 64)) }))
+	denied := func(s *db.Session, sql string) (text string, is bool) {
+		code, text, _ := db.ServerError(s.Exec(t.Context(), sql))
 		return text, code == 1227
 	}
 	for _, name := range names {
@@ -116,7 +116,7 @@ func variablesNeedWhatIsListed(t *testing.T, n *cluster.Node) {
 		if text, is := denied(plain, sql); !is || !strings.Contains(text, needs[0].Name(&plain.Server)) {
 			t.Errorf("%s: listed is %s, the server says: %s", name, needs[0].Name(&plain.Server), text)
 		}
-		met := needs[0].MetBy(&wide.Server, ask.Privileges{"SUPER": true}.Has)
+		met := needs[0].MetBy(&wide.Server, db.Privileges{"SUPER": true}.Has)
 		if text, is := denied(wide, sql); is == met {
 			t.Errorf("%s: SUPER is listed as enough: %t, the server says: %s", name, met, text)
 		}

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -69,7 +69,7 @@ func (f *findings) add(n *model.Node, sql string) {
 		switch {
 		case g == nil || g.Error != "":
 			note(&f.unsure, n.Name)
-		case need.MetBy(server, ask.Privileges(g.Global).Has):
+		case need.MetBy(server, db.Privileges(g.Global).Has):
 			note(&f.met, need.Name(server))
 		case g.Partial:
 			note(&f.unsure, n.Name)

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/internal/statefile"
@@ -28,7 +28,7 @@ type Options struct {
 	Ports       []Port
 	DisableFile string                   // "" for none
 	Memory      statefile.File[Election] // the zero value stores nothing
-	Apart       *apart.Store             // is told which side a person has chosen by disable files; may be nil
+	Apart       *splitbrain.Store        // is told which side a person has chosen by disable files; may be nil
 	Log         io.Writer
 	// Paging returns the times of incidents, as they are now. If nil, the default applies.
 	Paging func() incident.Policy

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
@@ -127,7 +127,7 @@ func (w *world) sample(s *server) *model.Node {
 // watcher is one instance of serve.
 type watcher struct {
 	checker
-	store     *apart.Store // outlasts a restart
+	store     *splitbrain.Store // outlasts a restart
 	diagnosis *diagnosis.Diagnosis
 	world     *world
 	broken    map[string]model.FailureKind // its links, by node name
@@ -143,7 +143,7 @@ type watcher struct {
 
 func (w *world) watch() *watcher {
 	return &watcher{
-		checker: checker{Policy: Policy{ReadOnly: true, MaxLag: judge.MaxLag}}, store: apart.New(""),
+		checker: checker{Policy: Policy{ReadOnly: true, MaxLag: judge.MaxLag}}, store: splitbrain.New(""),
 		diagnosis: diagnosis.NewDiagnosis(), world: w, edit: func(*model.Snapshot) {},
 		broken: map[string]model.FailureKind{}, samples: map[string]*model.Sample{},
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/model"
@@ -45,20 +46,20 @@ type App struct {
 	Close           func()
 	Target          func(context.Context, config.Flags) (*config.Target, error)
 	ProcedureTarget func(context.Context, config.Flags) (*config.Target, *actions.Audit, error)
-	Recover         func(context.Context, *config.Target, actions.Hosts, Recover, *actions.Audit) error
-	Roll            func(context.Context, *config.Target, actions.Hosts, Rolling, *actions.Audit) error
+	Recover         func(context.Context, *config.Target, inventory.Hosts, Recover, *actions.Audit) error
+	Roll            func(context.Context, *config.Target, inventory.Hosts, Rolling, *actions.Audit) error
 	Alter           func(context.Context, *config.Target, Alter, *actions.Audit) error
 	Serve           func(ctx context.Context, f config.Flags, listen string, o serve.Options) error
 	Walkthrough     func(
-		ctx context.Context, t *config.Target, h actions.Hosts, audit *actions.Audit, settle bool, more model.Subject,
+		ctx context.Context, t *config.Target, h inventory.Hosts, audit *actions.Audit, settle bool, more model.Subject,
 	) (*walkthrough.Walkthrough, func(), error)
 }
 
 // These stand for the functions of package cli.
 var (
 	New          func(Setup) *App
-	HostsOf      func(*config.Target) actions.Hosts
-	CollectorOf  func(*config.Target, actions.Hosts) *collector.Collector
+	HostsOf      func(*config.Target) inventory.Hosts
+	CollectorOf  func(*config.Target, inventory.Hosts) *collector.Collector
 	Start        func(context.Context, *collector.Collector, *config.Target, bool) (*model.Snapshot, func(), error)
 	MemberPoller func(*config.Target) func(context.Context, []string) (*model.Snapshot, string)
 	PerfData     func(*model.Snapshot) string

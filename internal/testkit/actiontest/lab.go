@@ -6,11 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
 )
 
 // LabUser returns the driver configuration of a lab account, whose password is its name.
@@ -81,7 +83,7 @@ func Scalar(t *testing.T, n *cluster.Node, query string) string {
 }
 
 // LabHosts returns access to the hosts of a real cluster.
-func LabHosts(c *cluster.Cluster) *actions.Hosts {
+func LabHosts(c *cluster.Cluster) *inventory.Hosts {
 	h := service.Of(c)
-	return &actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
+	return &inventory.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
 }

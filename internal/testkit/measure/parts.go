@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
 )
 
 // firstFrame measures the time from start to the first screen with all nodes.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -43,7 +43,7 @@ func sources(ctx context.Context, b *bench) error {
 	}
 	fmt.Printf("%d connections, performance_schema on\n%-34s %10s %10s %10s %8s\n", connections, "one reading of", "server ms", "with network", "bytes", "against")
 	m.print("the plain wsrep status", base, base)
-	for _, st := range ask.Statements() {
+	for _, st := range db.Statements() {
 		form, ok := st.Form(m.server)
 		if !ok {
 			continue

@@ -11,11 +11,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/roster"
-	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/source/checks"
+	"github.com/galeratop/galeratop/collector/source/checks"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,11 +36,11 @@ type Site struct {
 	Names     map[string]string // node names by address
 	Driver    func(address string) (*mysql.Config, error)
 	Resolve   func(ctx context.Context, network, host string) ([]netip.Addr, error) // nil: the system's resolver
-	Hosts     actions.Hosts
+	Hosts     inventory.Hosts
 	Balancers []balancer.Client
 	State     string // state directory
 	// Log replaces Hosts.Log, if it is set.
-	Log func(context.Context, *model.Node) (*apart.Log, error)
+	Log func(context.Context, *model.Node) (*splitbrain.Log, error)
 }
 
 // startTimeout bounds the wait for the first snapshot.
@@ -47,7 +48,7 @@ const startTimeout = 10 * time.Second
 
 // Open starts the program as `galeratop recover` does.
 func Open(ctx context.Context, s *Site) (*Console, error) {
-	book := apart.New(filepath.Join(s.State, "apart.json"))
+	book := splitbrain.New(filepath.Join(s.State, "apart.json"))
 	readLog := s.Log
 	if readLog == nil {
 		readLog = s.Hosts.Log

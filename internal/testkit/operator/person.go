@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/collector/errorlog"
 )
 
 // person follows the advice literally. Beyond the moves, they only know which hosts are destroyed.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 )
@@ -47,7 +47,7 @@ func realCluster(t *testing.T) *servers {
 	}
 	a.site = Site{
 		Addresses: c.Addresses(), Names: map[string]string{}, State: t.TempDir(),
-		Hosts: actions.Hosts{Transport: hosts.Way, Custom: hosts.Own, DefaultsFile: hosts.DefaultsFile},
+		Hosts: inventory.Hosts{Transport: hosts.Way, Custom: hosts.Own, DefaultsFile: hosts.DefaultsFile},
 		Driver: func(address string) (*mysql.Config, error) {
 			cfg := mysql.NewConfig()
 			cfg.Net, cfg.Addr, cfg.User, cfg.Passwd, cfg.Logger = "tcp", address, "ops", "ops", &mysql.NopLogger{}

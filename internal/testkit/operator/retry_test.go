@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // sitting is a recovery that a test follows, up to the points where something has to be mended.

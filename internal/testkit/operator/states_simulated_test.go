@@ -15,9 +15,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -30,14 +30,14 @@ type staged struct {
 	backup string // the node that has the backup, and has not been a member since
 	choice choice
 	// notes stands in for the file of each host, since simulated commands have no input.
-	notes map[string][]notes.Note
+	notes map[string][]hostnotes.Note
 }
 
 // afterHistory stages a history, and hands the cluster to a function.
 func afterHistory(t *testing.T, h history, use func(*staged)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &staged{simulated: simulateWith(t, &Incident{Seed: 1}, demo.Options{Arbitrator: h.has(garbd)}), t: t}
-		s.notes = map[string][]notes.Note{}
+		s.notes = map[string][]hostnotes.Note{}
 		s.site.Log = s.readLog
 		s.site.Hosts.Transport.Through = s.slow.around(s.site.Hosts.Transport.Through, s.dataDir)
 		s.act(demo.Action{Do: demo.Load, Value: 0})
@@ -51,7 +51,7 @@ func afterHistory(t *testing.T, h history, use func(*staged)) {
 // pause never ends together with a step of the simulator, so that a history has the same result each time.
 func pause(d time.Duration) { time.Sleep(d + time.Millisecond) }
 
-func (s *staged) readLog(ctx context.Context, n *model.Node) (*apart.Log, error) {
+func (s *staged) readLog(ctx context.Context, n *model.Node) (*splitbrain.Log, error) {
 	log, err := s.site.Hosts.Log(ctx, n)
 	if log != nil {
 		log.Notes = s.notes[s.site.Names[n.Address]]

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 )
 
 // flushTime is far longer than any wait of the recovery.

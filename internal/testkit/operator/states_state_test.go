@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 )
 
 // state is what a history leads to: the truth, and what the hosts show of it.

@@ -13,15 +13,15 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/collector/report"
+	"github.com/galeratop/galeratop/collector/report/gather"
 	"github.com/galeratop/galeratop/collector/roster"
-	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/record"
-	"github.com/galeratop/galeratop/report"
-	"github.com/galeratop/galeratop/report/gather"
 	"github.com/galeratop/galeratop/ui/table"
-	"github.com/galeratop/galeratop/verify"
 )
 
 const storedDir = "../../../testdata/stored"
@@ -168,7 +168,7 @@ func TestAnOldStateDirectoryOpensWhole(t *testing.T) {
 
 func TestOldNotesOnAHostOpenWhole(t *testing.T) {
 	text := slices.Concat(contents(t, storedDir+"/notes-v1.jsonl"), contents(t, storedDir+"/notes-lost-writes-v1.jsonl"))
-	lines, read := slices.Collect(bytes.Lines(text)), notes.Parse(string(text))
+	lines, read := slices.Collect(bytes.Lines(text)), hostnotes.Parse(string(text))
 	if len(read) != len(lines) || len(read) < 2 {
 		t.Fatalf("%d notes from %d lines", len(read), len(lines))
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them.

@@ -7,21 +7,21 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/dialect"
 )
 
 // catalog reads from a server until its first error.
 type catalog struct {
-	session *ask.Session
+	session *db.Session
 	err     error
 }
 
-func (c *catalog) each(ctx context.Context, sql string, row func(ask.Row)) {
+func (c *catalog) each(ctx context.Context, sql string, row func(db.Row)) {
 	const mostRows = 1 << 20
 	if c.err == nil {
 		c.err = c.session.Rows(ctx, sql, mostRows, row)
@@ -30,12 +30,12 @@ func (c *catalog) each(ctx context.Context, sql string, row func(ask.Row)) {
 
 // Define reads the definitions of tables from a node that has the kept data. One that the account cannot see stays
 // unknown. One that was saved stays if the table has been altered since: the lost rows were written for it.
-func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
+func (s *Saved) Define(ctx context.Context, session *db.Session) error {
 	const batch = 50 // so that no statement runs into its time limit
 	c := &catalog{session: session}
 	s.MySQL = session.Server.Flavour != model.FlavourMariaDB
-	c.each(ctx, "SHOW GLOBAL VARIABLES LIKE 'wsrep_cluster_name'", func(r ask.Row) { s.ClusterName = r.Text(1, 0) })
-	c.each(ctx, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_state_uuid'", func(r ask.Row) { s.Kept.History = r.Text(1, 0) })
+	c.each(ctx, "SHOW GLOBAL VARIABLES LIKE 'wsrep_cluster_name'", func(r db.Row) { s.ClusterName = r.Text(1, 0) })
+	c.each(ctx, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_state_uuid'", func(r db.Row) { s.Kept.History = r.Text(1, 0) })
 	wanted, read := s.wantedTables(ctx, c), map[writeset.Name]*Definition{}
 	for _, schema := range wanted.Keys {
 		for tables := range slices.Chunk(wanted.Of[schema], batch) {
@@ -87,7 +87,7 @@ func (s *Saved) wantedTables(ctx context.Context, c *catalog) (wanted lists.Grou
 	}
 	for _, schema := range wanted.Keys {
 		const tables = "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = "
-		c.each(ctx, tables+quote.Literal(schema)+" AND TABLE_TYPE = 'BASE TABLE'", func(r ask.Row) {
+		c.each(ctx, tables+quote.Literal(schema)+" AND TABLE_TYPE = 'BASE TABLE'", func(r db.Row) {
 			if len(seen) < mostTables {
 				want(writeset.Name{Schema: schema, Table: strings.Clone(r.Raw(0))})
 			}
@@ -114,10 +114,10 @@ func from(view, schema string, tables ...string) string {
 const columnSum = "CRC32(CONCAT_WS(' ', ORDINAL_POSITION, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME))"
 
 func (c *catalog) readTables(ctx context.Context, schema string, tables []string, all map[writeset.Name]*Definition) {
-	nameOf := func(r ask.Row) writeset.Name { return writeset.Name{Schema: schema, Table: strings.Clone(r.Raw(0))} }
+	nameOf := func(r db.Row) writeset.Name { return writeset.Name{Schema: schema, Table: strings.Clone(r.Raw(0))} }
 	sums := map[writeset.Name]int64{}
 	const columns = "SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME, EXTRA, IS_NULLABLE = 'YES', "
-	c.each(ctx, columns+columnSum+from("COLUMNS", schema, tables...)+" ORDER BY ORDINAL_POSITION", func(r ask.Row) {
+	c.each(ctx, columns+columnSum+from("COLUMNS", schema, tables...)+" ORDER BY ORDINAL_POSITION", func(r db.Row) {
 		name := nameOf(r)
 		if all[name] == nil {
 			all[name] = &Definition{Name: name}
@@ -130,8 +130,8 @@ func (c *catalog) readTables(ctx context.Context, schema string, tables []string
 		sums[name] += r.Num(6).V
 		d.Fingerprint = strconv.FormatInt(sums[name], 10)
 	})
-	ofTable := func(sql string, row func(*Definition, ask.Row)) {
-		c.each(ctx, sql, func(r ask.Row) {
+	ofTable := func(sql string, row func(*Definition, db.Row)) {
+		c.each(ctx, sql, func(r db.Row) {
 			if d := all[nameOf(r)]; d != nil {
 				row(d, r)
 			}
@@ -140,19 +140,19 @@ func (c *catalog) readTables(ctx context.Context, schema string, tables []string
 	const keys = "SELECT TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, INDEX_TYPE = 'HASH'"
 	const unique = " AND NON_UNIQUE = 0 ORDER BY BINARY TABLE_NAME, INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX"
 	ofTable(keys+from("STATISTICS", schema, tables...)+unique, (*Definition).addKeyPart)
-	ofTable("SELECT TABLE_NAME, ENGINE, TABLE_TYPE"+from("TABLES", schema, tables...), func(d *Definition, r ask.Row) {
+	ofTable("SELECT TABLE_NAME, ENGINE, TABLE_TYPE"+from("TABLES", schema, tables...), func(d *Definition, r db.Row) {
 		d.Plain, d.Sequence = r.Raw(1) == "InnoDB" && r.Raw(2) == "BASE TABLE", r.Raw(2) == "SEQUENCE"
 		d.Keys = slices.DeleteFunc(d.Keys, func(key []int) bool { return slices.Contains(key, expression) })
 	})
 	const triggers = "SELECT EVENT_OBJECT_TABLE, LOWER(EVENT_MANIPULATION)"
-	ofTable(triggers+from("TRIGGERS", schema, tables...), func(d *Definition, r ask.Row) {
+	ofTable(triggers+from("TRIGGERS", schema, tables...), func(d *Definition, r db.Row) {
 		d.Triggers = append(d.Triggers, writeset.Operation(r.Text(1, 0)))
 	})
 }
 
 // readMembers asks the server for the members of which information_schema shows a question mark: it has no characters
 // of four bytes. If that fails, they stay as they are.
-func (d *Definition) readMembers(ctx context.Context, session *ask.Session) {
+func (d *Definition) readMembers(ctx context.Context, session *db.Session) {
 	for _, c := range d.Columns {
 		names := c.memberNames()
 		for i, name := range names {
@@ -161,7 +161,7 @@ func (d *Definition) readMembers(ctx context.Context, session *ask.Session) {
 			}
 			sql := fmt.Sprintf("BEGIN NOT ATOMIC DECLARE v TYPE OF %s.%s DEFAULT %d; "+
 				"SELECT BINARY CONVERT(v USING utf8mb4); END", d.name(), quote.Name(c.Name), c.memberValue(i))
-			_ = session.Rows(ctx, sql, 1, func(r ask.Row) { names[i], c.Members = strings.Clone(r.Raw(0)), names })
+			_ = session.Rows(ctx, sql, 1, func(r db.Row) { names[i], c.Members = strings.Clone(r.Raw(0)), names })
 		}
 	}
 }
@@ -169,7 +169,7 @@ func (d *Definition) readMembers(ctx context.Context, session *ask.Session) {
 // expression stands for a part of a key that is no column.
 const expression = -1
 
-func (d *Definition) addKeyPart(r ask.Row) {
+func (d *Definition) addKeyPart(r db.Row) {
 	if r.Num(2).V == 1 || d.Keys == nil {
 		d.Keys = append(d.Keys, nil)
 		d.Hidden += int(r.Num(3).V)
@@ -202,7 +202,7 @@ func foreignKeysSQL(server *model.Server) string {
 
 func (c *catalog) readForeignKeys(ctx context.Context, all map[writeset.Name]*Definition) {
 	last := ""
-	c.each(ctx, foreignKeysSQL(&c.session.Server), func(r ask.Row) {
+	c.each(ctx, foreignKeysSQL(&c.session.Server), func(r db.Row) {
 		text := func(i int) string { return strings.Clone(r.Raw(i)) }
 		child, parent := writeset.Name{Schema: text(0), Table: text(1)}, writeset.Name{Schema: text(2), Table: text(3)}
 		if d := all[child]; d != nil {

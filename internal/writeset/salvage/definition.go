@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // Definition is what row events do not say of a table.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/collector/writeset"
 )
 
 // entry is one transaction, decoded.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 )
@@ -49,16 +49,16 @@ const (
 )
 
 // testGuesses asks the kept data about each guess that the proposal will need. What is not answered stays untested.
-func (s *Saved) testGuesses(ctx context.Context, session *ask.Session) {
+func (s *Saved) testGuesses(ctx context.Context, session *db.Session) {
 	ctx, cancel := context.WithTimeout(ctx, testTime)
 	defer cancel()
 	study, fits := NewStudy(s), map[string]Fit{}
 	guesses := study.guesses()
 	for _, g := range guesses.Keys {
-		err := session.Rows(ctx, g.query(guesses.Of[g]), 1, func(r ask.Row) {
+		err := session.Rows(ctx, g.query(guesses.Of[g]), 1, func(r db.Row) {
 			fits[g.name()] = Fit{int(r.Num(0).V), int(r.Num(1).V)}
 		})
-		if ask.Broken(err) {
+		if db.Broken(err) {
 			break
 		}
 	}

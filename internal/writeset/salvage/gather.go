@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
 
 // Gather reads a file together with all others that have writes of the same side and split. The nodes of a side end at

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 )
 
 // savedPart is what one node has of a side that began at seqno 11.

@@ -9,9 +9,9 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // idMark stands for the number in the pattern of a place.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // compoundReference is one to a key of several columns.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // Reason is why a transaction is held back.

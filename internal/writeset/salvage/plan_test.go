@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/collector/writeset"
 )
 
 func shop() *story {

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // What names say. They only shape the proposal, which a person reviews.

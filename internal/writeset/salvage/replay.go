@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // replay makes the statements for the rows of one piece.

@@ -10,11 +10,11 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 const rowsPreamble = `-- The rows of %s, before and after their change, in a schema of their own.

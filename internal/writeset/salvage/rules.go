@@ -12,11 +12,11 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/textfile"
-	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // action is what a rule does. The values are the keys of the file.

@@ -3,8 +3,8 @@ package salvage
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 

@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/statefile"
-	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
 
 func stored(t *testing.T) (*Saved, []byte) {
@@ -91,8 +91,8 @@ func TestAnUnpackedOrWronglyEditedFileIsRefused(t *testing.T) {
 
 func TestCopiesShowTheirForkAndAreSavedWithoutPasswords(t *testing.T) {
 	s, _ := stored(t)
-	lost, _ := sides.Copies("../testdata/lost.cache")
-	kept, _ := sides.Copies("../testdata/kept.cache")
+	lost, _ := sides.Copies("../../../collector/writeset/testdata/lost.cache")
+	kept, _ := sides.Copies("../../../collector/writeset/testdata/kept.cache")
 	both := sides.Compare(t.Context(), 0, lost, kept)
 	s.Lost, s.Kept = both[0], both[1]
 	if got := fates(planOf(s, false)); !maps.Equal(got, want) {
@@ -217,11 +217,11 @@ func TestASaveWithoutAForkTakesTheEarlierOneOfTheSameWrites(t *testing.T) {
 }
 
 func TestACopyThatIsCutOffEndsInAGap(t *testing.T) {
-	data, err := os.ReadFile("../testdata/lost.cache")
+	data, err := os.ReadFile("../../../collector/writeset/testdata/lost.cache")
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept, _ := sides.Copies("../testdata/kept.cache")
+	kept, _ := sides.Copies("../../../collector/writeset/testdata/kept.cache")
 	end, path := len(bytes.TrimRight(data, "\x00")), filepath.Join(t.TempDir(), "galera.cache")
 	for size := end - 8; size > end-2000; size -= 56 {
 		if err := os.WriteFile(path, data[:size], 0o600); err != nil {

@@ -17,9 +17,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/statefile"
-	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
 
 // Saved is both sides of a split brain. Its file is gzipped JSON: this, and then the transactions of each side.

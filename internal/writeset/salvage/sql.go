@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -3,7 +3,7 @@ package salvage
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/collector/writeset"
 )
 
 func TestAStatementChangesTheTablesThatItNames(t *testing.T) {

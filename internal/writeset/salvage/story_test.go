@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/writeset"
-	"github.com/galeratop/galeratop/internal/writeset/sides"
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
 )
 
 // story makes up both sides of a split brain.

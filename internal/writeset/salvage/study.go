@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/sqlscan"
-	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/statefile"
@@ -41,8 +41,8 @@ func (s *script) markRestored() string {
 
 // Tracker finds out what has become of a cluster's lost writes. It changes only its Store.
 type Tracker struct {
-	Store  *apart.Store
-	Hosts  *actions.Hosts
+	Store  *splitbrain.Store
+	Hosts  *inventory.Hosts
 	Driver func(address string) (*mysql.Config, error)
 }
 
@@ -55,7 +55,7 @@ func (t Tracker) Refresh(ctx context.Context, s *model.Snapshot) error {
 	if len(open) == 0 || n == nil {
 		return nil
 	}
-	session, err := ask.Dial(ctx, t.Driver, n.Address, model.Num{})
+	session, err := db.Dial(ctx, t.Driver, n.Address, model.Num{})
 	if err != nil {
 		return err
 	}
@@ -71,16 +71,16 @@ func (t Tracker) Refresh(ctx context.Context, s *model.Snapshot) error {
 }
 
 // readMarks reads the ledgers that the account may see.
-func readMarks(ctx context.Context, session *ask.Session) (marks []string, err error) {
+func readMarks(ctx context.Context, session *db.Session) (marks []string, err error) {
 	const most = 1000
 	var schemas []string
 	find := "SELECT TABLE_SCHEMA FROM information_schema.TABLES WHERE TABLE_NAME = " + quote.Literal(ledgerTable)
-	if err := session.Rows(ctx, find, most, func(r ask.Row) { schemas = append(schemas, r.Raw(0)) }); err != nil {
+	if err := session.Rows(ctx, find, most, func(r db.Row) { schemas = append(schemas, r.Raw(0)) }); err != nil {
 		return nil, err
 	}
 	for _, schema := range schemas {
 		read := "SELECT id FROM " + quote.Name(schema, ledgerTable) + " WHERE id LIKE " + quote.Literal(restoredMark+"%")
-		if err := session.Rows(ctx, read, most, func(r ask.Row) { marks = append(marks, r.Raw(0)) }); err != nil {
+		if err := session.Rows(ctx, read, most, func(r db.Row) { marks = append(marks, r.Raw(0)) }); err != nil {
 			return marks, err
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/collector/source"
 )
 
 // Source looks for the end of an open loss. Its beginning needs no source: the notes are read with the error logs.

@@ -5,7 +5,7 @@ package decide
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
@@ -53,7 +53,7 @@ type Position struct {
 type Member struct {
 	ID, Name string
 	State    State
-	Log      *apart.Log // nil if it was not read
+	Log      *splitbrain.Log // nil if it was not read
 
 	ChosenAgainst bool // a person has kept other data
 	Dead          bool // it was declared lost

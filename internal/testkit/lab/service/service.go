@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 

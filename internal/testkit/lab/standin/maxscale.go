@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 

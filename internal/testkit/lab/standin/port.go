@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 

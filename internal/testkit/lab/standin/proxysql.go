@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/demo/protocol"
 	"github.com/galeratop/galeratop/model"
 )

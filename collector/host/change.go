@@ -1,0 +1,296 @@
+package host
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Change is a command that modifies named files of a stopped server, or copies its data.
+type Change struct {
+	Argv []string
+	// dir is the data directory the change was planned for.
+	dir string
+	// files lists the files in dir that it modifies or removes.
+	files []string
+	// creates is the path it creates, if any, which must not exist yet.
+	creates string
+	limit   time.Duration
+	// copies means the new path must match the data directory.
+	copies bool
+	// marks means grastate.dat must say safe_to_bootstrap: 1 afterwards.
+	marks bool
+	// followsLinks means it follows symlinks, so it runs as the server's user.
+	followsLinks bool
+	// cache is the gcache it removes, if any.
+	cache string
+	// volume is NAME:PATH of the volume that takes the copy of a container's data, if any.
+	volume string
+	// elsewhere lists what a copy takes along from outside the data directory.
+	elsewhere []string
+	// move is set if the change renames data into a copy.
+	move *movePlan
+}
+
+const changeTimeout = 30 * time.Second
+
+const grastateFile = "grastate.dat"
+
+// MarkSafe sets safe_to_bootstrap to 1. This is atomic: sed writes a new file with the same owner, mode and SELinux
+// label, then renames it.
+func (d *Data) MarkSafe() Change {
+	return Change{
+		Argv: []string{"sed", "-i", "-e", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", path.Join(d.Dir, grastateFile)},
+		dir:  d.Dir, files: []string{grastateFile}, limit: changeTimeout, followsLinks: true, marks: true,
+	}
+}
+
+// MoveStateAside appends stamp to the name of grastate.dat, so that the next start gets an SST.
+func (d *Data) MoveStateAside(stamp string) Change {
+	aside := path.Join(d.Dir, grastateFile+".galeratop-"+stamp)
+	return Change{
+		Argv: []string{"mv", "-n", "-T", path.Join(d.Dir, grastateFile), aside},
+		dir:  d.Dir, files: []string{grastateFile}, creates: aside, limit: changeTimeout,
+	}
+}
+
+// RemoveState stands in for MoveStateAside when grastate.dat is already gone.
+func (d *Data) RemoveState() Change {
+	return Change{Argv: []string{"rm", "-f", "--", path.Join(d.Dir, grastateFile)}, dir: d.Dir, limit: changeTimeout}
+}
+
+// RemoveEngineFiles removes the system files of InnoDB and Aria. If a partial copy or a crash damaged them, the server
+// cannot even start to receive an SST.
+func (d *Data) RemoveEngineFiles() Change {
+	argv := make([]string, 0, 3+len(engineFiles))
+	argv = append(argv, "rm", "-f", "--")
+	for _, name := range engineFiles {
+		argv = append(argv, path.Join(d.Dir, name))
+	}
+	for _, file := range d.Elsewhere {
+		if slices.Contains(engineFiles, path.Base(file)) {
+			argv = append(argv, file)
+		}
+	}
+	return Change{Argv: argv, dir: d.Dir, limit: changeTimeout}
+}
+
+var engineFiles = []string{"ibdata1", "ib_logfile0", "ib_logfile1", "undo001", "undo002", "undo003", "aria_log_control"}
+
+const (
+	cacheFile = "galera.cache"
+	viewFile  = "gvwstate.dat"
+)
+
+// Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
+// that the next transfer removes itself, and a saved view that would make the node Primary on its own.
+func (s *State) Clearable() []string {
+	out := clearable(s.Leftovers.Value)
+	if s.flavour == model.FlavourPXC { // without this marker, its unit cannot start on what an SST has left
+		out = slices.DeleteFunc(out, func(name string) bool { return name == transferMark })
+	}
+	if s.RestoresPrimary() {
+		out = append(out, viewFile)
+	}
+	return out
+}
+
+// clearable filters names against the only files that may ever be cleared.
+func clearable(names []string) []string {
+	return slices.DeleteFunc(append(slices.Clone(leftovers), viewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
+}
+
+// Clear removes files that block the next start.
+func (d *Data) Clear(names []string) Change {
+	c := Change{dir: d.Dir, limit: changeTimeout, files: clearable(names)}
+	for _, name := range c.files {
+		c.Argv = append(c.Argv, path.Join(d.Dir, name))
+	}
+	switch {
+	case slices.Contains(c.files, pxcTransferDir):
+		c.Argv = append([]string{"rm", "-r", "--"}, c.Argv...)
+	case len(c.Argv) > 0:
+		c.Argv = append([]string{"rm", "--"}, c.Argv...)
+	}
+	return c
+}
+
+// Line returns the command as a user would type it.
+func (c *Change) Line() string { return Line(c.Argv) }
+
+// Apply makes the change after rechecking that the server is stopped, no transfer is running, the directory is the
+// planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error
+// without Begun, nothing has changed.
+func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Facts, line func(string)) error {
+	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+	stopped, err := c.checkStopped(r)
+	if err != nil {
+		return err
+	}
+	command := c.command(facts)
+	command.OnLine, command.stopped = line, stopped
+	if c.copies || c.move != nil {
+		defer c.linkCopyDir(r)
+	}
+	if c.move != nil {
+		return c.applyMove(r, command)
+	}
+	if _, err := w.Run(ctx, name, command); err != nil {
+		return err
+	}
+	if c.copies {
+		r.stopped, r.volume = stopped, c.volume
+		return c.finishCopy(r)
+	}
+	if c.marks {
+		return c.verifyMark(r)
+	}
+	return nil
+}
+
+func (c *Change) command(facts Facts) Command {
+	command := Command{Argv: c.Argv, Timeout: c.limit, volume: c.volume}
+	if c.followsLinks {
+		command.As = facts.account()
+	}
+	return command
+}
+
+// verifyMark fails if Galera still reads a 0, from a line that was edited by hand and that the pattern missed.
+func (c *Change) verifyMark(r *reader) error {
+	g := readFile(r, c.dir, grastateFile, c.files, ParseGrastate)
+	if !g.Known() || g.Value.SafeToBootstrap {
+		return nil
+	}
+	return &Error{
+		Host: r.host, Kind: Failed, Code: "not-marked", Command: c.Line(), Begun: true,
+		Text: "Galera still reads safe_to_bootstrap as 0: remove the blanks before that word in " + path.Join(c.dir, grastateFile),
+	}
+}
+
+// refuse returns the error of a failed safety check.
+func (r *reader) refuse(code, why string) error {
+	return &Error{Host: r.host, Kind: BadName, Code: code, Text: why}
+}
+
+// checkStopped is checkSafe, and returns the stopped container that the change is for; nil on a host.
+func (c *Change) checkStopped(r *reader) (*container.Container, error) {
+	if err := c.checkSafe(r); err != nil {
+		return nil, err
+	}
+	stopped, err := r.stoppedContainer()
+	if stopped != nil && c.copies && c.volume == "" && stopped.MountOf(c.creates) == nil {
+		return nil, r.refuse("data-moved", c.creates+" is in no volume: the copy would be lost")
+	}
+	return stopped, err
+}
+
+// checkSafe fails if the change must not be made, or if that cannot be checked.
+func (c *Change) checkSafe(r *reader) error {
+	if why := unsafeDir(c.dir); why != "" {
+		return r.refuse("unsafe-dir", why)
+	}
+	dir := r.dataDir(r.options())
+	if !dir.Known() {
+		return r.refuse("data-unknown", dir.Unknown)
+	}
+	resolved, err := r.run("readlink", "-f", dir.Value.Path)
+	if err != nil {
+		return err
+	}
+	if strings.TrimSpace(resolved) != c.dir {
+		return r.refuse("data-moved", fmt.Sprintf("the data directory is now %s, it was %s when this was planned", strings.TrimSpace(resolved), c.dir))
+	}
+	server, _ := r.processes(dir)
+	switch {
+	case !server.Known():
+		return r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
+	case server.Value.Running:
+		return r.refuse("server-running", "the server is running, as process "+server.Value.PID)
+	case len(server.Value.Scripts) > 0:
+		return r.refuse("transfer-script", "a state transfer script is running, as process "+server.Value.Scripts[0])
+	case server.Value.Copier != Holder{}:
+		return r.refuse("copy-running", server.Value.Copier.String())
+	}
+	if err := c.checkFiles(r); err != nil {
+		return err
+	}
+	if err := c.checkCache(r); err != nil {
+		return err
+	}
+	return c.checkTarget(r)
+}
+
+// checkFiles fails if a file is missing or must not be changed.
+func (c *Change) checkFiles(r *reader) error {
+	names, err := r.listDir(c.dir)
+	if err != nil {
+		return err
+	}
+	if c.removesNothing(names) {
+		return nil
+	}
+	// The files to be changed do not count as proof that this is a data directory.
+	if !slices.ContainsFunc(dataMarks, func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }) {
+		return r.refuse("not-data", c.dir+" does not look like a server's data: it has none of "+strings.Join(dataMarks, ", "))
+	}
+	for _, file := range c.files {
+		if !slices.Contains(names, file) {
+			return r.refuse("file-gone", path.Join(c.dir, file)+" is gone")
+		}
+		if file == pxcTransferDir {
+			continue // rm -r follows no link
+		}
+		kind, err := r.run("stat", "-c", "%F", path.Join(c.dir, file))
+		if err != nil {
+			return err
+		}
+		if kind = strings.TrimSpace(kind); kind != "regular file" && kind != "regular empty file" {
+			return r.refuse("not-a-file", path.Join(c.dir, file)+" is a "+kind+", not a plain file")
+		}
+	}
+	return nil
+}
+
+// removesNothing reports whether the change only removes files that are not there, as on a new disk.
+func (c *Change) removesNothing(names []string) bool {
+	command := []string{"rm", "-f", "--"}
+	if len(c.Argv) < len(command) || !slices.Equal(c.Argv[:len(command)], command) {
+		return false
+	}
+	return !slices.ContainsFunc(c.Argv[len(command):], func(file string) bool {
+		if path.Dir(file) != c.dir {
+			return file != c.cache // which checkCache examines
+		}
+		return slices.Contains(names, path.Base(file))
+	})
+}
+
+// These files identify a data directory. A server killed early in an SST has only the provider's.
+var (
+	databaseMarks = []string{"ibdata1", "mysql", "aria_log_control", "mysql.ibd"}
+	dataMarks     = append(slices.Clone(databaseMarks), grastateFile, cacheFile)
+)
+
+// checkTarget fails if the path to create already exists.
+func (c *Change) checkTarget(r *reader) error {
+	if c.creates == "" {
+		return nil
+	}
+	names, err := r.listDir(path.Dir(c.creates))
+	if err == nil && slices.Contains(names, path.Base(c.creates)) {
+		return r.refuse("target-exists", c.creates+" exists already")
+	}
+	return err
+}
+
+func (r *reader) listDir(dir string) ([]string, error) {
+	text, err := r.run("ls", "-1A", dir)
+	return strings.Split(text, "\n"), err
+}

@@ -1,0 +1,109 @@
+package host
+
+import (
+	"context"
+	"errors"
+
+	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/model/access"
+)
+
+// StepResult is an executed command with its output.
+type StepResult struct {
+	Line   string // the command line, including the prefix
+	Output *Output
+}
+
+// Do runs an operation to completion, streaming output to line. Bootstrap fails unless the server is proven stopped,
+// because galera_new_cluster would restart a running one out of its cluster. After an *Error with Begun the service
+// manager may still be working, so the caller must check the result.
+func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation, facts Facts, line func(string)) ([]StepResult, error) {
+	steps, err := s.Steps(op)
+	if err != nil {
+		return nil, err
+	}
+	if op == Bootstrap {
+		if _, err := provenStopped(ctx, w, name, facts); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.prepare(ctx, w, name, op, facts, line); err != nil {
+		return nil, err
+	}
+	var done []StepResult
+	for _, step := range steps {
+		way, c, err := step.Route(w, name)
+		if err != nil {
+			return done, err
+		}
+		if err := s.recheck(ctx); err != nil {
+			return done, err
+		}
+		c.OnLine = line
+		d := StepResult{Line: Line(c.Argv)}
+		if argv, err := way.Argv(name, c); err == nil {
+			d.Line = Line(argv)
+		}
+		// A step that names the host runs locally.
+		at := name
+		if step.Local {
+			at = ""
+			if err := w.admitsChange(ctx, name); err != nil {
+				return done, err
+			}
+		}
+		d.Output, err = way.Run(ctx, at, c)
+		done = append(done, d)
+		if step.optional && (kindOf(err) == Denied || kindOf(err) == Failed) {
+			continue
+		}
+		if err != nil {
+			return done, err
+		}
+	}
+	if op == Hold {
+		facts.Flavour, facts.Unit = s.Flavour, StartedUnit(s.Custom)
+		return done, confirmHold(ctx, w, name, facts)
+	}
+	return done, s.awaitServer(ctx, w, name, op, facts)
+}
+
+// Rechecking returns a copy of the service that calls check just before each command, and stops at its error.
+func (s *Service) Rechecking(check func(context.Context) error) *Service {
+	checked := *s
+	checked.check = check
+	return &checked
+}
+
+func (s *Service) recheck(ctx context.Context) error {
+	if s.check == nil {
+		return nil
+	}
+	return s.check(ctx)
+}
+
+// provenStopped fails unless no server is running on the node's data. It returns the node's container, or nil on a host.
+func provenStopped(ctx context.Context, w Transport, name string, facts Facts) (*container.Container, error) {
+	r := reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+	dir := r.dataDir(r.options())
+	server, _ := r.processes(dir)
+	switch {
+	case !server.Known():
+		return nil, r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
+	case server.Value.Running:
+		return nil, r.refuse("server-running", "the server is running, as process "+server.Value.PID)
+	}
+	return r.stoppedContainer()
+}
+
+// admitsChange is for a command that names a host without going through the transport.
+func (w Transport) admitsChange(ctx context.Context, name string) error {
+	if w.Admit == nil {
+		return nil
+	}
+	_, err := w.Admit(access.WithIntent(ctx, true), name)
+	if e, ok := errors.AsType[*Error](err); ok && (e.Kind == BadName || e.Code == access.CodeOtherMachine) {
+		return err
+	}
+	return nil // such a command may work while the host cannot be reached
+}

@@ -1,0 +1,41 @@
+package splitbrain
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
+)
+
+func TestADeclarationEndsOnlyIfTheNodesHaveServedSince(t *testing.T) {
+	losers := []string{"db2:3306", "db3:3306"}
+	for name, c := range map[string]struct {
+		declared, later string
+		givenUp         bool
+	}{
+		"they stay silent":             {"db1 (db2) (db3)", "db1 (db2) (db3)", true},
+		"they were only cut off":       {"db1 (db2) (db3)", "db1 db2+db3", false},
+		"they were given up in person": {"db1 db2+db3", "db1 db2+db3", true},
+	} {
+		b, later := New(""), snapshotOf(time.Minute, c.later)
+		if err := b.GiveUp(snapshotOf(0, c.declared), losers, noon); err != nil {
+			t.Fatal(err)
+		}
+		galera.Complete(later)
+		b.Fill(later)
+		isApart := func(p model.Parting) bool { return p.Side(losers[0]) >= 0 }
+		if slices.ContainsFunc(losers, later.GivenUp) != c.givenUp || !slices.ContainsFunc(later.Partings, isApart) {
+			t.Errorf("%s: got %+v, want them apart, and given up: %t", name, later.Partings, c.givenUp)
+		}
+		if err := b.GiveUp(later, losers, later.At); err != nil {
+			t.Fatal(err)
+		}
+		last := snapshotOf(time.Hour, c.later)
+		galera.Complete(last)
+		if b.Fill(last); !last.GivenUp(losers[0]) {
+			t.Errorf("%s: got %+v, want a second choice to hold", name, last.Partings)
+		}
+	}
+}

@@ -1,0 +1,23 @@
+package timeline
+
+import (
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/errorlog"
+)
+
+func TestOurOwnKillExplainsOnlyTheRunThatItEnded(t *testing.T) {
+	l := logOf("db1").start(1).view(2, "db1").synced().at(100).start(2).view(3, "db1").synced()
+	for kill, want := range map[Kill]string{
+		{"db1", noon.Add(50 * time.Second)}:  errorlog.CauseOwnKill,
+		{"db2", noon.Add(50 * time.Second)}:  errorlog.CauseKilled,
+		{"db1", noon.Add(-time.Hour)}:        errorlog.CauseKilled,
+		{"db1", noon.Add(200 * time.Second)}: errorlog.CauseKilled,
+	} {
+		got := conclusionsOf(t, l.String(), Options{Kills: []Kill{kill}}, TopicKilled)
+		if len(got) != 1 || got[0].Cause != want {
+			t.Errorf("%+v: %+v", kill, got)
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package sides
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/model"
+)
+
+// mebibytes returns a source whose write-sets are large, and the number of times that it was read.
+func mebibytes(shared, own int64, branch uint64) (*Source, *int) {
+	s, _ := Copies()
+	for seqno := range shared + own {
+		t := &writeset.Transaction{Seqno: seqno + 1, ID: 1, Bytes: 1 << 20, Statements: []string{"x"}}
+		if seqno >= shared {
+			t.ID = branch
+		}
+		s.Paged = append(s.Paged, t)
+	}
+	reads := 0
+	s.caches = func(context.Context) ([]string, error) {
+		reads++
+		return nil, nil
+	}
+	return s, &reads
+}
+
+func TestOnlyASidesOwnWritesUseUpItsMemory(t *testing.T) {
+	for _, c := range []struct {
+		shared, own int64
+		kept, reads int
+		gaps        writeset.Ranges
+	}{
+		{shared: 10, own: 3, kept: 3, reads: 1},
+		{shared: 700, own: 3, kept: 3, reads: 2},
+		{shared: 500, own: 100, kept: 100, reads: 2},
+		{shared: 700, own: 600, kept: 512, reads: 2, gaps: writeset.Ranges{{First: 1213, Last: 1300}}},
+	} {
+		lost, reads := mebibytes(c.shared, c.own, 2)
+		kept, _ := mebibytes(c.shared, 1, 3)
+		side := Compare(t.Context(), 0, lost, kept)[0]
+		if len(side.Transactions) != c.kept || !slices.Equal(side.Gaps, c.gaps) {
+			t.Errorf("%v: %s", c, side.Line())
+		}
+		if *reads != c.reads {
+			t.Errorf("%v: read %d times", c, *reads)
+		}
+	}
+}
+
+func TestGroupsWithoutASeqnoBelongToASideUnlessTheOtherHasThem(t *testing.T) {
+	count := func(other ...string) (local, schema int) {
+		lost, _ := Copies("../testdata/mariadb")
+		kept, _ := Copies(other...)
+		for _, transaction := range Compare(t.Context(), 10, lost, kept)[0].Transactions {
+			if transaction.Local {
+				local++
+			} else if transaction.Ordinal > 0 {
+				schema++
+			}
+		}
+		return local, schema
+	}
+	if local, schema := count(); local != 4 || schema != 4 {
+		t.Errorf("alone: %d local writes, %d schema changes", local, schema)
+	}
+	if local, schema := count("../testdata/mariadb"); local != 4 || schema != 0 {
+		t.Errorf("shared: %d local writes, %d schema changes", local, schema)
+	}
+}
+
+func TestAFilterHandsOverWhatItChooses(t *testing.T) {
+	source, _ := Copies("../testdata/lost.cache")
+	var chosen []*writeset.Transaction
+	sum, err := source.Summarise(t.Context(), Filter{
+		Seqnos: writeset.Range{First: 16, Last: 16},
+		Each:   func(t *writeset.Transaction) { chosen = append(chosen, t) },
+	})
+	if err != nil || len(chosen) != 1 {
+		t.Fatalf("%v, %v", chosen, err)
+	}
+	if rows, _ := chosen[0].Changes[0].Rows(); len(rows) == 0 || sum.Largest[0].Seqno != chosen[0].Seqno {
+		t.Errorf("%v, %v", rows, sum.Largest)
+	}
+}
+
+func TestBinaryLogsAreOrderedByTheirNumbers(t *testing.T) {
+	got := binlogsAmong([]string{"b.999999", "b.1000000", "b.index", "relay.000003", "old.000005", "old.000006"})
+	if want := []string{"b.1000000", "b.999999", "old.000006", "old.000005"}; !slices.Equal(got, want) {
+		t.Error(got)
+	}
+}
+
+func TestTheDefaultLogsOfMySQLAreFoundOnAHost(t *testing.T) {
+	reading := &inventory.Reading{State: &host.State{}}
+	reading.State.DataDir.Value.Path, _ = filepath.Abs("../testdata/mysql")
+	hosts := &inventory.Hosts{Transport: host.Transport{Prefix: []string{"env"}}}
+	source := OnHost(hosts, &model.Node{Name: "db1", Address: "127.0.0.1:3306"}, reading)
+	sum, err := source.Summarise(t.Context(), Filter{Seqnos: writeset.Range{First: 1}})
+	if err != nil || sum.Inserted != 5 {
+		t.Errorf("%+v, %v", sum, err)
+	}
+}
