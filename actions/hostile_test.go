@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/accountlimit"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/queryrule"
@@ -18,8 +19,6 @@ import (
 	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
-	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/threads"
@@ -95,8 +94,8 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 }
 
 func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
-	survey := &sweep.Survey{
-		Selector: sweep.Selector{Form: "select ?", Idle: id == model.CloseIdle, User: "web", Nodes: []string{n.ID}},
+	survey := &kill.Survey{
+		Selector: kill.Selector{Form: "select ?", Idle: id == model.CloseIdle, User: "web", Nodes: []string{n.ID}},
 	}
 	switch id {
 	case model.LimitAccount:
@@ -106,7 +105,7 @@ func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
 		limits := []model.AccountLimit{{User: "web", Host: "%", Limit: 1}}
 		return accountlimit.PlanLift(s.Snapshot, actions.Session{}, n.ID, limits)
 	}
-	return survey.Plan(s.Snapshot, actions.Session{}, sweep.Order{Lasts: time.Minute})
+	return survey.Plan(s.Snapshot, actions.Session{}, kill.Order{Lasts: time.Minute})
 }
 
 func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
@@ -115,7 +114,7 @@ func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
 	if id == model.RemoveQueryRule {
 		return queryrule.PlanRemoval(&behindProxy, actions.Session{}, rule)
 	}
-	survey := &sweep.Survey{Selector: sweep.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}
+	survey := &kill.Survey{Selector: kill.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}
 	offer := &queryrule.Offer{Survey: survey, Instances: []queryrule.Instance{{Name: "lb1"}}}
 	return offer.Plan(&behindProxy, actions.Session{}, queryrule.Divert)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/internal/remedy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -193,7 +192,7 @@ func (p *Plan) ShortRefusal() string {
 
 // refusal says what is wrong, and then what to do. So the evidence of an unmet precondition must be clear without its Text.
 func (c *Check) refusal() string {
-	return remedy.After(cmp.Or(c.Evidence, "it is not so that "+c.Text), c.Code)
+	return RemedyAfter(cmp.Or(c.Evidence, "it is not so that "+c.Text), c.Code)
 }
 
 // Stage is the state of a step or a whole run.

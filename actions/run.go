@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -23,7 +22,7 @@ type Result struct {
 	Text  string     // what was and was not done
 	Steps []Progress // the last update of each step
 	Note  string     // the run's, which Text has too
-	Left  left.List  // the run's
+	Left  LeftList   // the run's
 }
 
 // Run is a plan being executed.
@@ -37,8 +36,8 @@ type Run struct {
 	restTick uint64 // tick of the snapshot that rest was built from
 	rest     *Plan  // the remaining steps, replanned
 	Arrival  Arrival
-	Note     string    // ends the result's text: the state that the steps have left, however far they got
-	Left     left.List // what of that a person still has to see to
+	Note     string   // ends the result's text: the state that the steps have left, however far they got
+	Left     LeftList // what of that a person still has to see to
 
 	out      chan Progress
 	cancel   chan struct{}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,7 +47,7 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 	next.Declared = slices.Clone(p.Declared)
 	asked := p.Waivers()
 	for _, text := range words {
-		text = typed.Answer(text)
+		text = TypedAnswer(text)
 		if !slices.ContainsFunc(asked, func(w Waiver) bool { return w.Words == text }) {
 			return nil, fmt.Errorf("%q is not a valid answer here", model.Printable(text, 80))
 		}
@@ -58,7 +57,7 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 }
 
 func (p *Plan) declared(words string) bool {
-	return slices.ContainsFunc(p.Declared, func(text string) bool { return typed.Answer(text) == words })
+	return slices.ContainsFunc(p.Declared, func(text string) bool { return TypedAnswer(text) == words })
 }
 
 // Add appends a precondition, marking it Waived if all its phrases have been typed. It numbers those without a name.

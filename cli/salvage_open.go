@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/inventory"
@@ -19,7 +20,6 @@ import (
 	"github.com/galeratop/galeratop/collector/source/checks"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/serving/incident"
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
 )
 
 const writesHelp = `writes lists transactions, rows and bytes by node, table and statement. It shows no values.

@@ -11,13 +11,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -145,7 +144,7 @@ func TestTheRisksOfEveryStepOfARecoveryFitASmallScreen(t *testing.T) {
 func TestALossIsSaidOnce(t *testing.T) {
 	const ofPlan, ofProcedure = "Writes that only db2 has are lost.", "12 transactions exist only on db2."
 	p := manyPlan(nil)
-	risk.AddLoss(p, ofPlan)
+	actions.AddLoss(p, ofPlan)
 	for want, lost := range map[string][]string{ofPlan: nil, ofProcedure: {ofProcedure}} {
 		f := form.Of(p, lost...)
 		isRepeated := slices.ContainsFunc(f.Summary, func(l form.Line) bool { return l.Text == ofPlan })

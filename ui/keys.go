@@ -4,16 +4,16 @@ import (
 	"slices"
 	"strings"
 
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/logview"
 	"github.com/galeratop/galeratop/ui/panes"
 	"github.com/galeratop/galeratop/ui/statements"
-
-	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/internal/sweep"
-	"github.com/galeratop/galeratop/themes"
 )
 
 // press dismisses messages and dispatches a key.
@@ -51,13 +51,13 @@ func (s *shell) dispatch(k tea.KeyPressMsg) tea.Cmd {
 func (s *shell) resumeKey() console.Action {
 	paused := func() []*console.Running {
 		return slices.DeleteFunc(s.Unfinished(), func(r *console.Running) bool {
-			status, _ := sweep.StatusOf(r.Plan)
+			status, _ := kill.StatusOf(r.Plan)
 			return !status.WhenPaused.Known
 		})
 	}
 	resume := func(c *console.Console) {
 		for _, r := range paused() {
-			sweep.Resume(r.Plan)
+			kill.Resume(r.Plan)
 		}
 		c.Notify("resumed: this will not pause again")
 	}

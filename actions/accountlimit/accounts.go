@@ -10,15 +10,15 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Survey is the load of an account, with what its limit depends on.
 type Survey struct {
-	*sweep.Survey
+	*kill.Survey
 	// Accounts have the name of the user.
 	Accounts []Account
 
@@ -27,10 +27,10 @@ type Survey struct {
 }
 
 // Look reads the nodes of a hint, which must name the user.
-func Look(ctx context.Context, r *actions.Runner, hint sweep.Selector) *Survey {
+func Look(ctx context.Context, r *actions.Runner, hint kill.Selector) *Survey {
 	var v Survey
 	var mutex sync.Mutex
-	v.Survey = sweep.Look(ctx, r, hint, func(ctx context.Context, s *db.Session) error {
+	v.Survey = kill.Look(ctx, r, hint, func(ctx context.Context, s *db.Session) error {
 		var one Survey
 		err := one.read(ctx, s, hint.User)
 		mutex.Lock()
@@ -105,7 +105,7 @@ func alterUser(l model.AccountLimit, to int64) string {
 
 // change replaces a limit, unless somebody else has, and reads it back.
 func change(ctx context.Context, r *actions.Run, step int, l model.AccountLimit, from, to int64) actions.Outcome {
-	ctx, cancel := context.WithTimeout(ctx, sweep.Patience+actions.ApplyTimeout)
+	ctx, cancel := context.WithTimeout(ctx, kill.Patience+actions.ApplyTimeout)
 	defer cancel()
 	n := r.Runner.Latest().Node(r.Plan.Steps[step].Node)
 	var link *actions.Link

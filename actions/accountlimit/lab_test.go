@@ -11,9 +11,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/db"
-	"github.com/galeratop/galeratop/internal/server/permit"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -23,7 +22,7 @@ import (
 func look(t *testing.T, c *actiontest.Console) *Survey {
 	t.Helper()
 	seen := c.Thread("the storm", func(t *threads.Thread) bool { return strings.HasPrefix(t.Query, "SELECT SUM") })
-	return Look(t.Context(), c.Runner, sweep.Selector{User: "web", Nodes: []string{seen.Node.ID}})
+	return Look(t.Context(), c.Runner, kill.Selector{User: "web", Nodes: []string{seen.Node.ID}})
 }
 
 func TestALimitOnARealCluster(t *testing.T) {
@@ -45,7 +44,7 @@ func TestALimitOnARealCluster(t *testing.T) {
 
 	dba := actiontest.LabConsole(t, c, "dba", session)
 	s := dba.Until("the grants", func(s *model.Snapshot) bool {
-		return look(t, dba).Plan(s, session, 2).RefusalCode() == permit.Code
+		return look(t, dba).Plan(s, session, 2).RefusalCode() == actions.CodeNoPrivilege
 	})
 	printed := ByHand(s, look(t, dba).Plan(s, session, 2))
 	cluster.Must(t, n.Exec(t.Context(), printed[:3]...))
@@ -134,7 +133,7 @@ func TestTheDefinerOfARealProcedureIsNotLimited(t *testing.T) {
 			"CREATE DEFINER = "+account+" PROCEDURE app."+user+"() SELECT SLEEP(60)"))
 		actiontest.Repeat(t, 2, func() { _, _ = web.ExecContext(t.Context(), "CALL app."+user) })
 		seen := console.Thread("the procedure", func(t *threads.Thread) bool { return t.User == user })
-		v := Look(t.Context(), console.Runner, sweep.Selector{User: user, Nodes: []string{seen.Node.ID}})
+		v := Look(t.Context(), console.Runner, kill.Selector{User: user, Nodes: []string{seen.Node.ID}})
 		if p := v.Plan(console.Latest(), actions.Session{}, 1); p.RefusalCode() != codeDefiner {
 			t.Errorf("%s: refused with %q", account, p.Refusal())
 		}

@@ -4,10 +4,8 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/server/permit"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -24,7 +22,7 @@ func PlanLift(s *model.Snapshot, session actions.Session, node string, limits []
 }
 
 func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []string) *actions.Plan {
-	p := sweep.BlankPlan(s, session, l.node)
+	p := kill.BlankPlan(s, session, l.node)
 	p.Action, p.Subject, p.Declared = model.LiftLimit, l, declared
 	p.Title = "Lift the connection limit of " + mark.User(l.limits[0].User)
 	own := checkOwnHistory(s).RefusedAs(codeReplicates)
@@ -35,9 +33,9 @@ func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []strin
 	}}
 	p.Add(own)
 	addAlters(p, s, []string{l.node}, l.limits, func(l model.AccountLimit) int64 { return l.Before })
-	permit.Check(p, s, p.Steps)
+	actions.CheckPrivileges(p, s, p.Steps)
 	p.Effects = []string{"The account's clients can log in again."}
-	risk.Add(p, "Unless the application is fixed, the overload comes back.")
+	actions.AddRisk(p, "Unless the application is fixed, the overload comes back.")
 	addReach(p, s)
 	p.Verify, p.Undo = "mysql.user is read again.", "Limit the account again."
 	p.Split()

@@ -8,12 +8,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/server/permit"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -38,7 +36,7 @@ func init() {
 
 // job is the subject of a plan that sets a limit.
 type job struct {
-	*sweep.Kills
+	*kill.Kills
 	survey *Survey
 	limit  int64
 }
@@ -88,10 +86,10 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 	p.Steps = append(p.Steps, closing)
 	const has = "The account has %s on %s now."
 	p.Effects = []string{fmt.Sprintf(has, humanize.Count(v.Connections, "connection"), v.NodeNames(s))}
-	risk.Add(p, "Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
+	actions.AddRisk(p, "Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
 	v.AddRollback(p)
 	addReach(p, s)
-	risk.AddUnknown(p, sweep.IdleUnknown)
+	actions.AddUnknown(p, kill.IdleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
 			"warning, and the key a lifts it. To lift it by hand, run: " +
@@ -121,7 +119,7 @@ func checkOwnHistory(s *model.Snapshot) actions.Check {
 func addReach(p *actions.Plan, s *model.Snapshot) {
 	mayLog := func(n *model.Node) bool { return n.Up() && model.ParseFlag(n.Setting("log_bin")) != model.Off }
 	if slices.ContainsFunc(s.Members().Nodes, mayLog) {
-		risk.Add(p, "The binary log carries the change to all replicas and other sites.")
+		actions.AddRisk(p, "The binary log carries the change to all replicas and other sites.")
 	}
 }
 
@@ -145,7 +143,7 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 // ByHand returns the statements for an administrator, if a plan is refused only because we may not send them.
 func ByHand(s *model.Snapshot, p *actions.Plan) []string {
 	j, is := p.Subject.(*job)
-	if code := p.RefusalCode(); !is || (code != permit.Code && code != codeNoAccount) {
+	if code := p.RefusalCode(); !is || (code != actions.CodeNoPrivilege && code != codeNoAccount) {
 		return nil
 	}
 	return j.byHand(s)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/db"
-	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -14,7 +13,7 @@ func (k *killPlanner) checkPrivileges() {
 	foreign := slices.DeleteFunc(slices.Clone(k.plan.Steps), func(st actions.Step) bool {
 		return st.Target < 0 || isOwn(k.snapshot.Node(st.Node), k.subject.targets[st.Target].Row)
 	})
-	permit.Check(k.plan, k.snapshot, foreign)
+	actions.CheckPrivileges(k.plan, k.snapshot, foreign)
 	if slices.ContainsFunc(foreign, func(st actions.Step) bool { return maySpare(k.snapshot.Node(st.Node).Sample) }) {
 		k.plan.Unknowns = append(k.plan.Unknowns,
 			"The KILL fails if the thread's account has SYSTEM_USER, which galeratop's account lacks.")

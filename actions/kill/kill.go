@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threadfilter"
 	"github.com/galeratop/galeratop/model/threads"
@@ -82,7 +81,7 @@ func (s *killSubject) Summary(p *actions.Plan, steps []actions.Progress) string 
 type killTarget struct {
 	key  threads.ThreadKey
 	node string // its name
-	sweep.Pick
+	Pick
 
 	// gone is set once a plan or the run finds that it has ended by itself, and excluded while a plan leaves it out.
 	gone, excluded atomic.Bool

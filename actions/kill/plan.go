@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/model/overload"
@@ -42,7 +41,7 @@ func planFor(
 			continue
 		}
 		k.added[key] = true
-		target := &killTarget{key: key, node: key.Node, Pick: sweep.Pick{Guarded: subject.guarded}}
+		target := &killTarget{key: key, node: key.Node, Pick: Pick{Guarded: subject.guarded}}
 		subject.targets = append(subject.targets, target)
 		n := s.Node(key.Node)
 		if n == nil {
@@ -158,7 +157,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 	}
 	sign := k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row))
 	if t.Guarded && sign != overload.NoSign {
-		k.exclude(target, actions.NewRefusal(sweep.CodeInCall, "it may run inside a stored procedure"))
+		k.exclude(target, actions.NewRefusal(CodeInCall, "it may run inside a stored procedure"))
 		return
 	}
 	t.gone.Store(false)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
@@ -277,7 +276,7 @@ func TestServersOfWholeSecondsTellStatementsApartByTextAndTime(t *testing.T) {
 	} {
 		now := seen
 		now.Query, now.Time = c.query, c.time
-		earlier := sweep.Sighting{Row: &seen, At: actiontest.Noon}
+		earlier := Sighting{Row: &seen, At: actiontest.Noon}
 		if got := earlier.SameStatement(&now, actiontest.Noon.Add(2*time.Second)); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
@@ -330,7 +329,7 @@ func TestTheFirstLineOfAPlanNamesTheDangerOfItsKill(t *testing.T) {
 			w.On(1).Server.Release = c.release
 			key := w.Thread(1, model.Process{ID: 7, Command: "Query", Query: c.query})
 			p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{key}, kind)
-			want := sweep.Dangers(w.Nodes[:1], c.call, kind == Connection)
+			want := Dangers(w.Nodes[:1], c.call, kind == Connection)
 			if dangerous := name != "a plain statement"; (len(want) == 1) != dangerous || p.Refusal() != "" {
 				t.Fatalf("%s: dangers %q, refusal %q", name, want, p.Refusal())
 			}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/sweep"
 )
 
 // execute runs one step of a kill. The first step on a node has package sweep kill all targets there: a server builds
@@ -23,7 +22,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if st.Target < 0 {
 		l, err := r.Link(ctx, n)
 		if err != nil {
-			return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(sweep.NotKilled, err.Error())}
+			return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(NotKilled, err.Error())}
 		}
 		return l.Prepare(ctx, st.Text)
 	}
@@ -40,7 +39,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 // killOnNode kills the target of a step, and those of all later steps on its node.
 func (s *killSubject) killOnNode(ctx context.Context, from int) {
 	steps := s.run.Plan.Steps
-	picks, stepOf := []*sweep.Pick{}, map[*sweep.Pick]int{}
+	picks, stepOf := []*Pick{}, map[*Pick]int{}
 	for i := from; i < len(steps); i++ {
 		if st := &steps[i]; st.Node == steps[from].Node && st.Target >= 0 && !s.targets[st.Target].excluded.Load() {
 			pick := &s.targets[st.Target].Pick
@@ -48,7 +47,7 @@ func (s *killSubject) killOnNode(ctx context.Context, from int) {
 		}
 	}
 	n := s.snapshot.Node(steps[from].Node)
-	sweep.KillPicked(ctx, s.run, n, sweep.Picks{Threads: picks, Closes: s.kind == Connection, Rule: s.rule})
+	KillPicked(ctx, s.run, n, Picks{Threads: picks, Closes: s.kind == Connection, Rule: s.rule})
 	for _, pick := range picks {
 		s.targets[steps[stepOf[pick]].Target].gone.Store(pick.Gone)
 		// If the run is cancelled before it comes to that step, its KILL must not be reported as never sent.

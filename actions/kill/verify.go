@@ -11,7 +11,6 @@ import (
 	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -108,7 +107,7 @@ func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (op
 }
 
 func (t *killTarget) needsResend(kind Kind, p *model.Process, read time.Time) bool {
-	return kind == Query && p != nil && t.resends < sweep.MostHits-1 && t.Hit.Forgot(p, read)
+	return kind == Query && p != nil && t.resends < MostHits-1 && t.Hit.Forgot(p, read)
 }
 
 // resend repeats the KILL, with the same checks as the first time. The next poll shows the result.
@@ -116,7 +115,7 @@ func resend(ctx context.Context, r *actions.Run, step int) {
 	subject, begin := r.Plan.Subject.(*killSubject), time.Now()
 	t := subject.targets[r.Plan.Steps[step].Target]
 	t.resends++
-	sweep.KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), sweep.Picks{Threads: []*sweep.Pick{&t.Pick}})
+	KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), Picks{Threads: []*Pick{&t.Pick}})
 	o := t.Outcome
 	o.Stage, o.Text = actions.Verifying, "The procedure went on, and was killed again. "+o.Text
 	_ = r.Record(step, o, time.Since(begin))

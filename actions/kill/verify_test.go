@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
@@ -62,7 +61,7 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 		},
 	} {
 		target := &killTarget{key: threads.ThreadKey{Node: "db1", Thread: 7}}
-		target.Hit = sweep.Sighting{Row: &killed, At: actiontest.Noon}
+		target.Hit = Sighting{Row: &killed, At: actiontest.Noon}
 		now := actiontest.Noon.Add(time.Second)
 		seen := &killedRows{read: now, threads: map[uint64]*model.Process{}, trx: map[uint64]*model.Transaction{}}
 		if c.row != nil {
@@ -106,7 +105,7 @@ func TestARollbackEstimatesTheTimeLeft(t *testing.T) {
 func TestAKillIsResentToAProcedureThatMovedOn(t *testing.T) {
 	asked := time.Unix(1000, 0)
 	killed := model.Process{ID: 7, QueryID: model.N(9), User: "app", Host: "h:1", Command: "Query", Time: time.Minute}
-	hit := sweep.Pick{Hit: sweep.Sighting{Row: &killed, At: asked}}
+	hit := Pick{Hit: Sighting{Row: &killed, At: asked}}
 	at := func(after time.Duration, query int64, state string) (*model.Process, time.Time) {
 		p := killed
 		p.QueryID, p.State = model.N(query), state
@@ -124,7 +123,7 @@ func TestAKillIsResentToAProcedureThatMovedOn(t *testing.T) {
 		"it is the statement that was killed": {Query, 2 * time.Second, 9, "", 0, false},
 		"it was told only just now":           {Query, 100 * time.Millisecond, 12, "", 0, false},
 		"it commits":                          {Query, 2 * time.Second, 12, "Waiting for certification", 0, false},
-		"it was told often enough":            {Query, 2 * time.Second, 12, "", sweep.MostHits - 1, false},
+		"it was told often enough":            {Query, 2 * time.Second, 12, "", MostHits - 1, false},
 		"its connection is to be ended":       {Connection, 2 * time.Second, 12, "", 0, false},
 	} {
 		target := &killTarget{Pick: hit, resends: c.again}

@@ -5,10 +5,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -81,7 +80,7 @@ func (c *rowCase) describeShift(p *actions.Plan) {
 	}
 	p.Part, p.Places = c.drain.order.Part, c.drain.first.Planned()
 	p.Effects = append(p.Effects, c.shift.Effects()...)
-	risk.Add(p, c.shift.Risks()...)
+	actions.AddRisk(p, c.shift.Risks()...)
 	if len(c.drain.first.Steps) > 0 {
 		p.Verify = c.shift.Verification()
 	}

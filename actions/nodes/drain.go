@@ -7,11 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/leaving"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -72,7 +69,7 @@ func (c *Case) rejectsAtOnce() bool {
 	if !c.drain.urgent || !c.answers() {
 		return false
 	}
-	return !c.shift.Complete() || !permit.Lacks(c.node, "SET GLOBAL wsrep_reject_queries = ALL")
+	return !c.shift.Complete() || !actions.LacksPrivilege(c.node, "SET GLOBAL wsrep_reject_queries = ALL")
 }
 
 // endsLostWrites reports whether even a plain drain disconnects, because an open transaction can commit in spite of ALL
@@ -133,22 +130,22 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 		p.Add(settingKnown(rejectQueries)(c.Case))
 	}
 	if c.split() {
-		risk.Add(p, "In this split brain, clients that move to another side miss what they have written on "+
+		actions.AddRisk(p, "In this split brain, clients that move to another side miss what they have written on "+
 			c.node.Name+".")
 	}
 	if rejects {
-		risk.Add(p, c.rejectRisks(maintenance || desync)...)
+		actions.AddRisk(p, c.rejectRisks(maintenance || desync)...)
 	}
 	c.describeShift(p)
 	if !rejects && !c.shift.Complete() {
-		risk.Add(p, "A balancer that checks only the port or the login keeps sending clients, and "+c.node.Name+
+		actions.AddRisk(p, "A balancer that checks only the port or the login keeps sending clients, and "+c.node.Name+
 			" serves them.")
 	}
 	switch {
 	case maintenance:
 		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, send "+c.node.Name+" no new clients.")
 	case desync:
-		risk.Add(p, c.node.Name+" may fall behind, and a balancer may close its connections.")
+		actions.AddRisk(p, c.node.Name+" may fall behind, and a balancer may close its connections.")
 		p.Effects = append(p.Effects, c.node.Name+" becomes Donor/Desynced, so clustercheck, ProxySQL and MaxScale "+
 			"take it out, unless they allow donors.")
 	}
@@ -172,7 +169,7 @@ func (c *rowCase) rejectRisks(signalled bool) []string {
 	if signalled && !c.drain.urgent {
 		later += " Health checks get " + humanize.Span(traffic.DefaultWait) + " to notice before that."
 	}
-	return []string{leaving.Clients(c.node.Name, Connections(c.node)), later}
+	return []string{actions.LeavingClients(c.node.Name, Connections(c.node)), later}
 }
 
 // keepLastNode takes a signal back if no other node is left. Of two people who drain in the same instant, at least one sees
@@ -200,11 +197,11 @@ func describeUndrain(c *rowCase, p *actions.Plan) {
 	}
 	p.Effects = append(p.Effects, c.node.Name+" accepts clients again.")
 	if c.split() {
-		risk.Add(p, "In this split brain, what clients write on "+c.node.Name+" is lost unless its side is kept.")
+		actions.AddRisk(p, "In this split brain, what clients write on "+c.node.Name+" is lost unless its side is kept.")
 	}
 	c.describeShift(p)
 	if !c.shift.Complete() {
-		risk.AddUnknown(p, "A balancer that fails back to "+c.node.Name+" may leave clients on its backup, "+
+		actions.AddUnknown(p, "A balancer that fails back to "+c.node.Name+" may leave clients on its backup, "+
 			"which makes two writers.")
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -49,7 +48,7 @@ var evictRows = []*nodeRow{
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 			if len(left) > 0 {
-				return actions.Verifying, leaving.StillMember(c.node.Name, model.Names(left))
+				return actions.Verifying, actions.StillMember(c.node.Name, model.Names(left))
 			}
 			return actions.Done, "No member lists " + c.node.Name + " any more."
 		},

@@ -7,11 +7,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -164,12 +162,12 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		p.Reject(c.neededAgain(subject, from))
 	}
 	p.Reject(c.unquotable)
-	permit.Check(p, c.Snapshot, p.Steps)
+	actions.CheckPrivileges(p, c.Snapshot, p.Steps)
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.nothingToDo()))
 	}
 	c.describe(p)
-	risk.Add(p, reactions...)
+	actions.AddRisk(p, reactions...)
 	p.Undo = c.undoText(subject)
 	p.Split()
 	return p
@@ -177,7 +175,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 
 // describe adds the row's effects and risks.
 func (c *rowCase) describe(p *actions.Plan) {
-	risk.AddUnknown(p, c.row.unknownRisks...)
+	actions.AddUnknown(p, c.row.unknownRisks...)
 	if c.node.Sample == nil {
 		return
 	}
@@ -185,7 +183,7 @@ func (c *rowCase) describe(p *actions.Plan) {
 		p.Effects = append(p.Effects, c.row.effects(c.Case)...)
 	}
 	if c.row.risks != nil {
-		risk.Add(p, c.row.risks(c.Case)...)
+		actions.AddRisk(p, c.row.risks(c.Case)...)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -33,7 +32,7 @@ var reconnectRows = []*nodeRow{
 			"If MariaDB was bootstrapped by an empty gcomm:// while it ran, it bootstraps again, " +
 				"which causes a split brain.",
 		},
-		risks: func(c *Case) []string { return []string{leaving.Clients(c.node.Name, Connections(c.node))} },
+		risks: func(c *Case) []string { return []string{actions.LeavingClients(c.node.Name, Connections(c.node))} },
 		effects: func(c *Case) []string {
 			return []string{c.node.Name + " refuses queries until it is back, which may take 30 s."}
 		},

@@ -7,8 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/leaving"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -29,17 +28,17 @@ var stopRows = []*nodeRow{
 			if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 				out = append(out, humanize.Sentence(lost))
 			}
-			out = append(out, leaving.Clients(c.node.Name, Connections(c.node)))
+			out = append(out, actions.LeavingClients(c.node.Name, Connections(c.node)))
 			return slices.Concat(out, traffic.StopRisks(c.Snapshot, c.node.ID), LinkEffects(c))
 		},
 		effects: func(c *Case) (out []string) {
 			if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.split() {
-				out = append(out, leaving.Quorum(q.Without(c.node.ID)))
+				out = append(out, actions.LeavingQuorum(q.Without(c.node.ID)))
 			}
 			return append(out, istWindow(c))
 		},
 		unknowns: []string{
-			leaving.ShutdownTime,
+			actions.ShutdownTime,
 			"The process ends some time after its port closes, and only its host shows when.",
 			"Something on the host may restart the server automatically.",
 		},
@@ -175,7 +174,7 @@ func verifyStopped(c *Case) (actions.Stage, string) {
 	case len(rest) == 0:
 		return actions.Verifying, c.node.Name + " is gone, but no other node has been seen Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, leaving.StillMember(c.node.Name, model.Names(holding))
+		return actions.Verifying, actions.StillMember(c.node.Name, model.Names(holding))
 	}
-	return actions.Done, leaving.Stopped(c.node.Name+" is stopped.", model.Names(rest))
+	return actions.Done, actions.LeavingResult(c.node.Name+" is stopped.", model.Names(rest))
 }

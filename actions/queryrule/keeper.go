@@ -11,17 +11,17 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 )
 
 // job keeps a rule in all ProxySQLs, and removes it when the brake acts or the run ends.
 type job struct {
-	sweep.Job
+	kill.Job
 	offer *Offer
 	form  Form
 
@@ -56,7 +56,7 @@ func StatusOf(p *actions.Plan) (Status, bool) {
 }
 
 func (o *Offer) newJob(form Form) *job {
-	j := &job{Job: sweep.Job{Survey: o.Survey, Lasts: lasts, BrakesBelow: o.UsualBrake()}, offer: o, form: form}
+	j := &job{Job: kill.Job{Survey: o.Survey, Lasts: lasts, BrakesBelow: o.UsualBrake()}, offer: o, form: form}
 	// The commits of the transactions that are rolled back are meant to go. If next to none are left, those were all the
 	// work of the application.
 	if form == RollBack && o.Call == overload.NoSign {
@@ -96,7 +96,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		j.keepers = append(j.keepers, keeper{proxy: p, rule: j.rule(whoAmI(), now, j.offer.Instances[i].Wait)})
 	}
 	defer j.keep(ctx, false) // also after a panic
-	j.Run(ctx, r, step, func() sweep.Report {
+	j.Run(ctx, r, step, func() kill.Report {
 		if time.Since(j.looked) >= interval {
 			j.keep(ctx, !j.Paused())
 		}
@@ -195,8 +195,8 @@ func (k *keeper) failure() error {
 }
 
 // report says what the instances have done. One that cannot take the rule is no failure while another has it.
-func (j *job) report(s *model.Snapshot) sweep.Report {
-	report, status := sweep.Report{Over: true}, &Status{Offer: j.offer}
+func (j *job) report(s *model.Snapshot) kill.Report {
+	report, status := kill.Report{Over: true}, &Status{Offer: j.offer}
 	var has []string
 	var matched int64
 	for i := range j.keepers {
@@ -236,8 +236,8 @@ const oldCopiesEndWithin = 20 * time.Second
 
 // mayKill reports whether a kill is proposed for the copies that still run. ProxySQL would send a write again.
 func (j *job) mayKill(s *model.Snapshot) bool {
-	wait := sweep.WatchedFor
-	if sweep.HasQueue(s) {
+	wait := kill.WatchedFor
+	if kill.HasQueue(s) {
 		wait = oldCopiesEndWithin
 	}
 	return !j.Paused() && !j.Writes && j.Age() > wait

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
@@ -33,7 +33,7 @@ const (
 
 // Offer is a survey whose copies come through ProxySQL, with what a rule needs to know.
 type Offer struct {
-	*sweep.Survey
+	*kill.Survey
 	// Digests are what a rule would match. There are none until a copy has ended, or if Unread says why.
 	Digests []balancer.Digest
 	Unread  error
@@ -64,7 +64,7 @@ type Instance struct {
 const proxyTimeout = 5 * time.Second
 
 // Look returns nil if the copies of a survey are known not to come through a configured ProxySQL.
-func Look(ctx context.Context, r *actions.Runner, v *sweep.Survey) *Offer {
+func Look(ctx context.Context, r *actions.Runner, v *kill.Survey) *Offer {
 	proxies := balancer.Proxies(r.Options.Balancers)
 	if v.Idle || len(v.Clients) == 0 {
 		return nil
@@ -207,7 +207,7 @@ func (o *Offer) matching(all []balancer.Digest, form string) (found []balancer.D
 		case d.Cut: // also before the table is named
 			matches = len(shape) > 2*cutSlack && strings.HasPrefix(wanted, shape[:len(shape)-cutSlack])
 		case onTable:
-			matches = overload.Table(own) == o.Table && d.Quickest >= sweep.LeastSlow
+			matches = overload.Table(own) == o.Table && d.Quickest >= kill.LeastSlow
 		}
 		known := slices.ContainsFunc(found, func(other balancer.Digest) bool { return other.ID == d.ID })
 		if matches && !known && len(found) < mostRules {

@@ -9,11 +9,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -31,7 +30,7 @@ const lasts = 30 * time.Minute
 func init() {
 	actions.Register(
 		&actions.Action{
-			ID: model.RefuseStatement, Independent: true, Concurrent: true, Replan: sweep.Unchanged, Execute: execute,
+			ID: model.RefuseStatement, Independent: true, Concurrent: true, Replan: kill.Unchanged, Execute: execute,
 		},
 		&actions.Action{ID: model.RemoveQueryRule, Independent: true, Replan: replanRemoval, Execute: executeRemoval},
 	)
@@ -68,7 +67,7 @@ func (o *Offer) whyNot(s *model.Snapshot, form Form) *actions.Refusal {
 	switch {
 	case form == Divert:
 		return nil
-	case slices.ContainsFunc(o.NodesIn(s), sweep.LacksQueryIDs):
+	case slices.ContainsFunc(o.NodesIn(s), kill.LacksQueryIDs):
 		return actions.NewRefusal(codeUnsafe, "only MariaDB can roll back and disconnect in one statement")
 	case !o.MayRepeat(s):
 		return actions.NewRefusal(codeUnsafe, "this release of MariaDB runs each KILL in total order (MDEV-29293)")
@@ -113,7 +112,7 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 	}
 	if relieves || session.ReadOnly { // otherwise they are the refusal
 		for _, text := range o.obstacles() {
-			risk.Add(p, humanize.Sentence(text))
+			actions.AddRisk(p, humanize.Sentence(text))
 		}
 	}
 	if !relieves {
@@ -127,17 +126,17 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 	if form == Divert {
 		const text = "Each copy outside a transaction fails within %[1]s, with error 9001 or 9006. Any other client " +
 			"also waits only %[1]s for a connection."
-		risk.Add(p, fmt.Sprintf(text, balancer.ShortWait))
+		actions.AddRisk(p, fmt.Sprintf(text, balancer.ShortWait))
 		p.Effects = append(p.Effects, "A transaction that has begun is left alone.")
 	} else {
-		risk.Add(p, "Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
+		actions.AddRisk(p, "Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
 		if o.setsAutocommit {
-			risk.Add(p, "A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
+			actions.AddRisk(p, "A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
 		}
 		p.Effects = append(p.Effects, "A copy that is prepared, or has a ? in its text, runs on.")
 	}
 	if slices.ContainsFunc(o.Digests, func(d balancer.Digest) bool { return d.Cut }) {
-		risk.Add(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
+		actions.AddRisk(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
 	}
 	saved := "Nothing is saved to disk."
 	shared := func(b model.Backend) bool { return b.Shared }

@@ -6,11 +6,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -18,7 +17,7 @@ import (
 // PlanRemoval returns the plan to remove a query rule from each ProxySQL that has it. For the zero rule, it only
 // puts back the edits that an interrupted removal has left aside.
 func PlanRemoval(s *model.Snapshot, session actions.Session, rule model.QueryRule) *actions.Plan {
-	p := sweep.BlankPlan(s, session, "")
+	p := kill.BlankPlan(s, session, "")
 	p.Action, p.Subject, p.Level = model.RemoveQueryRule, removal{rule}, session.Raise(actions.LevelYes)
 	p.Title = "Remove the query rule of " + mark.User(rule.By)
 	text := "DELETE FROM mysql_query_rules for that rule; LOAD MYSQL QUERY RULES TO RUNTIME"
@@ -46,7 +45,7 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule model.QueryRul
 		p.Effects = append(p.Effects, "Clients wait "+humanize.Span(rule.Wait)+" for a connection again.")
 	}
 	p.Effects, p.Undo = append(p.Effects, "Other people's pending edits stay pending."), "Add the rule again."
-	risk.Add(p, "Unless the statement is fixed, the overload comes back.")
+	actions.AddRisk(p, "Unless the statement is fixed, the overload comes back.")
 	p.Split()
 	return p
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/balancer"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
@@ -26,7 +26,7 @@ var mariaDB = on(model.FlavourMariaDB, 101119)
 
 // offerOf has eight copies of a statement, and one ProxySQL.
 func offerOf(statement string) *Offer {
-	v := &sweep.Survey{Selector: sweep.Selector{Form: sqltext.Normalise(statement), Nodes: []string{"db1"}}}
+	v := &kill.Survey{Selector: kill.Selector{Form: sqltext.Normalise(statement), Nodes: []string{"db1"}}}
 	v.Clients = slices.Repeat([]string{"web1:1"}, 8)
 	return &Offer{Survey: v, Digests: []balancer.Digest{{ID: "0x1"}}, user: "web", Instances: []Instance{{Name: "lb1"}}}
 }

@@ -6,11 +6,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -157,8 +156,8 @@ func (e stepEnded) noteDone(c *Choices, at time.Time) {
 	}
 	switch {
 	case replaces(e.Order):
-		delete(c.Words, loss.DiscardWords(e.name))
-		delete(c.Words, loss.UnsavedWords(e.name))
+		delete(c.Words, service.DiscardWords(e.name))
+		delete(c.Words, service.UnsavedWords(e.name))
 		delete(c.Copied, e.Node)
 		delete(c.Way, e.Node)
 	case founds(e.Order): // declarations about the cluster apply to this crash only
@@ -166,11 +165,11 @@ func (e stepEnded) noteDone(c *Choices, at time.Time) {
 		c.OthersStopped = c.OthersStopped || !c.Words[allStoppedWords].At.IsZero()
 		maps.DeleteFunc(c.Words, func(_ string, d Declaration) bool { return !d.Dead })
 	case e.Action == service.Start:
-		delete(c.Words, loss.DiscardWords(e.name))
+		delete(c.Words, service.DiscardWords(e.name))
 		delete(c.Copied, e.Node)
 		delete(c.Way, e.Node)
 		delete(c.IgnoredStop, e.Node)
-		delete(c.Words, loss.LiftWords)
+		delete(c.Words, service.LiftWords)
 	}
 }
 

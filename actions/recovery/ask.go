@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -128,7 +127,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		m.Agreed = w.agreed(o) && isHarmless(&m)
 		return &m
 	}
-	if m.Plan.RefusalCode() == loss.CodeDonorDamaged && w.hasSoundMember() {
+	if m.Plan.RefusalCode() == service.CodeDonorDamaged && w.hasSoundMember() {
 		return damagedMember(w)
 	}
 	if o.Action == service.Start {

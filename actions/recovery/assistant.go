@@ -12,15 +12,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/actions/internal/typed"
+	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -48,7 +46,7 @@ type Assistant struct {
 	expired    int // confirmations in a row whose step has not become the next one again
 	own        ownWrites
 	vote       afterVote
-	left       left.List
+	left       actions.LeftList
 }
 
 func (a *Assistant) now() time.Time {
@@ -123,7 +121,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if q == nil {
 		return errors.New("there is no question to answer here")
 	}
-	text = typed.Answer(text)
+	text = actions.TypedAnswer(text)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if (q.Words == "" || text != q.Words) && !slices.Contains(q.Answers, text) {
@@ -168,7 +166,7 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 	switch text {
 	case waySST:
 		a.remember(choseWay{id, waySST})
-	case typed.Fixed:
+	case actions.Fixed:
 	default:
 		a.remember(declared{words: text, dead: true})
 		return

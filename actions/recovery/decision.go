@@ -3,7 +3,7 @@ package recovery
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
+	"github.com/galeratop/galeratop/actions/recovery/decide"
 )
 
 // conflict is the open question of package decide, with its sides as nodes.

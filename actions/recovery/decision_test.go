@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
@@ -30,7 +29,7 @@ func TestAHoldCountsUntilWordsAreTyped(t *testing.T) {
 	w.Readings["db2:3306"].State.Hold = "/galeratop-hold.conf"
 	expect(t, "the most advanced node is held", w.next(), "full-crash ask side: held (db1 db3 db2)")
 	w.Choices.Losers = []string{"db1:3306", "db3:3306"}
-	expect(t, "another console has kept it", w.next(), "full-crash ask words "+loss.LiftWords)
+	expect(t, "another console has kept it", w.next(), "full-crash ask words "+service.LiftWords)
 	w.Choices.ownHolds = map[string]bool{"db2:3306": true}
 	expect(t, "its name was typed here", w.next(), "full-crash act mark-bootstrap db2")
 }

@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
@@ -42,7 +41,7 @@ type Evidence struct {
 	gaveUp   map[string]*host.State
 	progress map[string]stageSince        // by node ID
 	garbds   map[string][]host.Arbitrator // by the host, for those of ArbitratorHosts that could be read
-	left     left.List                    // by the steps so far
+	left     actions.LeftList             // by the steps so far
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
@@ -108,7 +107,7 @@ const declarationTTL = time.Hour
 // declared reports whether the words were typed and are still valid.
 func (w *world) declared(words string) bool {
 	for id, keep := range w.Choices.Copy {
-		if n := w.Node(id); !keep && n != nil && words == loss.DiscardWords(n.Name) {
+		if n := w.Node(id); !keep && n != nil && words == service.DiscardWords(n.Name) {
 			return true
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
@@ -59,7 +59,7 @@ func TestASurvivorIsStoppedForANewHistoryOnlyIfItStartsAgain(t *testing.T) {
 func TestANodeWhoseWritesAreInTheNewHistoryIsNotAskedAbout(t *testing.T) {
 	before := allCrashed()
 	contained := newWorld(before.Evidence).containedIn("db2:3306")
-	for seqno, want := range map[int64]loss.Kind{1003: loss.Behind, 1004: loss.Writes} {
+	for seqno, want := range map[int64]service.LossKind{1003: service.LossBehind, 1004: service.LossWrites} {
 		w := oneStopped()
 		w.running(1)
 		w.crashed(3, seqno)

@@ -4,12 +4,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
@@ -67,10 +65,10 @@ func (w *world) accepts(words string, n *node) bool {
 	switch {
 	case w.declared(words):
 		return true
-	case words == typed.Fixed:
+	case words == actions.Fixed:
 		return n.fixed
 	}
-	return words == loss.LiftWords && w.Choices.ownHolds[n.ID]
+	return words == service.LiftWords && w.Choices.ownHolds[n.ID]
 }
 
 func (w *world) basePlan(o steps.Order) *actions.Plan {
@@ -88,7 +86,7 @@ func (w *world) hostOrder(o steps.Order) actions.HostOrder {
 	return actions.HostOrder{
 		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
 		Attempts: w.Attempts, Logs: w.Logs, Copied: n.copied, Contained: n.contained,
-		Discard: w.declared(loss.DiscardWords(n.Name)), Hold: n.startedByOther || w.wouldJoinLosers(n),
+		Discard: w.declared(service.DiscardWords(n.Name)), Hold: n.startedByOther || w.wouldJoinLosers(n),
 	}
 }
 

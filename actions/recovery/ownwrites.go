@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -99,7 +99,7 @@ func (a *Assistant) foreseeUnsaved(w *world, m *steps.Move, missing string) {
 		return
 	}
 	n, r := w.find(m.Node), *a.readings[m.Node] // readings are shared
-	if !r.Saved && !n.copied && newRejoin(w).loss(n).Kind == loss.Writes {
+	if !r.Saved && !n.copied && newRejoin(w).loss(n).Kind == service.LossWrites {
 		r.Unsaved, a.readings[m.Node] = missing, &r
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
+	"github.com/galeratop/galeratop/actions/recovery/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -89,12 +88,12 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 	if !maySST && !replaces(*m.Order) {
 		return m
 	}
-	n, writer := w.find(m.Node), sst.OnlyWriter(w.Snapshot)
+	n, writer := w.find(m.Node), service.OnlyWriter(w.Snapshot)
 	if writer == nil || !progress.LocksDonor(n.sstMethod()) {
 		return m
 	}
-	if sst.ByBackup(w.Snapshot, w.hostOrder(*m.Order), service.MayStart) {
-		m.Will = append(m.Will, "Writes go on. This SST uses "+sst.Method+", since "+n.sstMethod()+" would lock "+
+	if service.SSTByBackup(w.Snapshot, w.hostOrder(*m.Order), service.MayStart) {
+		m.Will = append(m.Will, "Writes go on. This SST uses "+service.BackupMethod+", since "+n.sstMethod()+" would lock "+
 			writer.Name+".")
 		return m
 	}
@@ -103,8 +102,8 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 		needs = " may need"
 	}
 	prepare := progress.PrepareBackup
-	if a := w.Attempts[n.ID]; a != nil && a.Action == sst.Method {
-		prepare = "find out why " + sst.Method + " has just failed, with galeratop logs"
+	if a := w.Attempts[n.ID]; a != nil && a.Action == service.BackupMethod {
+		prepare = "find out why " + service.BackupMethod + " has just failed, with galeratop logs"
 	}
 	price := "All writes stop while " + donor.dataSize() + " are copied."
 	return &steps.Move{
@@ -145,7 +144,7 @@ func priceOfSST(founder *node, rest members) string {
 	text := names(rest) + " then " + humanize.Agree(len(rest), "needs", "need") + " an SST, in which " +
 		founder.dataSize() + " are copied. "
 	if method := rest[0].sstMethod(); progress.LocksDonor(method) {
-		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " + sst.Method +
+		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " + service.BackupMethod +
 			" can be used."
 	}
 	return text + "Writes go on meanwhile. The SST is a separate step."

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
@@ -270,7 +269,7 @@ func describeTransfer(kind galera.Prospect, forecast string) string {
 // Any other node is given no chance of an IST.
 func (j *rejoin) startForSST(n *node, m steps.Move) *steps.Move {
 	lost := j.loss(n)
-	if lost.Kind != loss.Empty && lost.Kind != loss.Behind {
+	if lost.Kind != service.LossEmpty && lost.Kind != service.LossBehind {
 		return j.replaceData(n, n.Name+" needs an SST, or may need one, which replaces all its data with a donor's.")
 	}
 	if ask := j.askDonorSize(); ask != nil {

@@ -4,8 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -19,8 +18,8 @@ func replaces(o steps.Order) bool {
 }
 
 // loss returns what an SST would cost a node whose host has been read.
-func (j *rejoin) loss(n *node) loss.Verdict {
-	return loss.Of(j.snapshot, new(j.hostOrder(steps.Order{Node: n.ID})), n.reading)
+func (j *rejoin) loss(n *node) service.LossVerdict {
+	return service.LossOf(j.snapshot, new(j.hostOrder(steps.Order{Node: n.ID})), n.reading)
 }
 
 // replaceData returns the next step towards an SST for a stopped node.
@@ -58,8 +57,8 @@ func (j *rejoin) replaceData(n *node, means string) *steps.Move {
 }
 
 // goesWithoutCopy adds to a move what its SST puts at stake, and reports whether it need not make a copy first.
-func (j *rejoin) goesWithoutCopy(n *node, m *steps.Move, lost loss.Verdict) bool {
-	if lost.Kind == loss.Empty {
+func (j *rejoin) goesWithoutCopy(n *node, m *steps.Move, lost service.LossVerdict) bool {
+	if lost.Kind == service.LossEmpty {
 		m.Will = append(m.Will, "No copy of "+n.Name+" is kept, since "+lost.Why+".")
 		return true
 	}
@@ -67,7 +66,7 @@ func (j *rejoin) goesWithoutCopy(n *node, m *steps.Move, lost loss.Verdict) bool
 	switch {
 	case n.copied:
 		m.Lost = []string{j.describeLoss(n, lost) + " The earlier copy of its data keeps them."}
-	case j.declared(loss.DiscardWords(n.Name)):
+	case j.declared(service.DiscardWords(n.Name)):
 		m.Lost = []string{j.describeLoss(n, lost) + " " + noCopy}
 	default:
 		return false
@@ -76,12 +75,12 @@ func (j *rejoin) goesWithoutCopy(n *node, m *steps.Move, lost loss.Verdict) bool
 }
 
 // actWithCopy is the default for every node that has a database. Doing without the copy takes typed words.
-func (j *rejoin) actWithCopy(order steps.Order, m steps.Move, lost loss.Verdict) *steps.Move {
+func (j *rejoin) actWithCopy(order steps.Order, m steps.Move, lost service.LossVerdict) *steps.Move {
 	n := j.find(order.Node)
-	words, atStake := loss.DiscardWords(n.Name), j.describeLoss(n, lost)
+	words, atStake := service.DiscardWords(n.Name), j.describeLoss(n, lost)
 	risk := atStake + " " + noCopy
 	decline := &steps.Move{
-		Kind: steps.Ask, Code: loss.CodeNoCopy, Node: n.ID, Title: "Keep no copy of " + n.Name, Found: m.Found,
+		Kind: steps.Ask, Code: service.CodeNoCopy, Node: n.ID, Title: "Keep no copy of " + n.Name, Found: m.Found,
 		Will: []string{
 			"If the data of " + n.Name + " is of no value, type " + quoted(words) + ".",
 			humanize.Sentence(backup.Brief(j.snapshot)),
@@ -115,12 +114,12 @@ const (
 )
 
 // describeLoss says what the cluster will not have after the SST. A sentence that follows may call that "them".
-func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
+func (j *rejoin) describeLoss(n *node, lost service.LossVerdict) string {
 	text := humanize.Sentence(n.Name + " may have rows that the cluster lacks, since " + lost.Why)
 	switch lost.Kind {
-	case loss.Restored:
+	case service.LossRestored:
 		text = "The cluster does not get " + restoredData(n) + "."
-	case loss.Writes:
+	case service.LossWrites:
 		text = n.uniqueWrites(j.snapshot.Partings)
 	}
 	if tables := n.reading.State.Data.Value.Unreplicated; len(tables) > 0 {
@@ -164,7 +163,7 @@ func (n *node) countedWrites() string {
 }
 
 // leftToDo lists what this recovery has left, and the copies of earlier ones, which take room until they are removed.
-func (ms members) leftToDo(own left.List) (all []string) {
+func (ms members) leftToDo(own actions.LeftList) (all []string) {
 	for _, item := range own {
 		all = append(all, item.Text)
 	}

@@ -7,11 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -79,7 +78,7 @@ func TestAnSSTKeepsEveryDatabase(t *testing.T) {
 		w := oneStopped()
 		w.crashed(3, 5).State.Empty = empty
 		m := w.next()
-		if m.Kind != steps.Act || service.Copies(m.Plan) == empty || slices.Contains(m.Lost, risk.None) {
+		if m.Kind != steps.Act || service.Copies(m.Plan) == empty || slices.Contains(m.Lost, actions.NoLoss) {
 			t.Errorf("empty is %v: want one step that copies any database and promises nothing: %s", empty, moveText(m))
 		}
 	}
@@ -93,7 +92,7 @@ func TestAnOrdinaryStartWithoutACopyTakesWords(t *testing.T) {
 		if ask.Kind == steps.Act {
 			ask = ask.Instead
 		}
-		if ask == nil || ask.Question == nil || ask.Question.Words != loss.DiscardWords("db3") {
+		if ask == nil || ask.Question == nil || ask.Question.Words != service.DiscardWords("db3") {
 			t.Fatalf("with %d bytes free, the words are not asked: %s", room, moveText(w.next()))
 		}
 		w.declare(ask.Question.Words)
@@ -111,7 +110,7 @@ func TestDecliningTheCopyTakesWords(t *testing.T) {
 		if ask.Kind == steps.Act {
 			ask = ask.Instead
 		}
-		if ask.Question == nil || ask.Question.Words != loss.DiscardWords("db3") {
+		if ask.Question == nil || ask.Question.Words != service.DiscardWords("db3") {
 			t.Fatalf("with %d bytes free: %s", room, moveText(ask))
 		}
 		w.declare(ask.Question.Words)
@@ -122,8 +121,8 @@ func TestDecliningTheCopyTakesWords(t *testing.T) {
 func TestAnIncompleteSaveTakesWordsEvenWithACopy(t *testing.T) {
 	w := loserStopped()
 	w.Readings["db3:3306"].Unsaved = "seqnos 7 to 9 could not be read"
-	expect(t, "incomplete", w.next(), "apart ask words "+loss.UnsavedWords("db3"), "7 to 9")
-	w.declare(loss.UnsavedWords("db3"))
+	expect(t, "incomplete", w.next(), "apart ask words "+service.UnsavedWords("db3"), "7 to 9")
+	w.declare(service.UnsavedWords("db3"))
 	expect(t, "accepted", w.next(), "apart act force-sst-copy db3")
 }
 

@@ -3,8 +3,8 @@ package recovery
 import (
 	"fmt"
 
-	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
+	"github.com/galeratop/galeratop/actions/recovery/decide"
+	"github.com/galeratop/galeratop/actions/service"
 )
 
 // The newest data is not always the wanted data: a backup is restored in order to undo later writes.
@@ -14,7 +14,7 @@ func (n *node) whyRestored() string {
 	if n.state != isStopped || (n.reading.Recovered == nil && !n.reading.Position().Exact()) {
 		return ""
 	}
-	return loss.WhyRestored(n.reading, n.log)
+	return service.WhyRestored(n.reading, n.log)
 }
 
 // restoredFork returns the first seqno that a restored node lacks, or 0 if there is no such conflict.

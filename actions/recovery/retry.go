@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/errorlog"
@@ -36,7 +35,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 		failed = n.Name + " failed to join"
 	}
 	q := &steps.Question{
-		Need: steps.NeedMended, Nodes: []string{n.ID}, Attempt: a.ID, Answers: []string{typed.Fixed},
+		Need: steps.NeedMended, Nodes: []string{n.ID}, Attempt: a.ID, Answers: []string{actions.Fixed},
 		Risk: riskOfSameStart, Text: "say that " + n.Name + " may be started again",
 	}
 	m := &steps.Move{
@@ -44,7 +43,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 		Title: "Fix this first. " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
 		Means: humanize.Join(failed+": "+a.Cause(), riskOfSameStart),
 		Will: append(cureOf(n, a), "When that is done, or if the cause has gone by itself, type "+
-			quoted(typed.Fixed)+"."),
+			quoted(actions.Fixed)+"."),
 	}
 	if a.Why.Cause == "" && a.Why.Line != "" {
 		m.Means += " First, " + a.Why.Witness + " " + model.LogQuote + a.Why.Line
@@ -60,7 +59,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 			" to let an SST replace it.")
 	}
 	if len(q.Answers) == 1 {
-		q.Words = typed.Fixed
+		q.Words = actions.Fixed
 	}
 	return m
 }

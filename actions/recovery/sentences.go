@@ -3,7 +3,7 @@ package recovery
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/risk"
+	"github.com/galeratop/galeratop/actions"
 )
 
 // A sentence that ends in a command has no full stop, which would be copied with the command.
@@ -16,11 +16,11 @@ const (
 // quoted sets the words that a person is to type apart from their sentence.
 func quoted(words string) string { return `"` + words + `"` }
 
-func noLoss() []string { return []string{risk.None} }
+func noLoss() []string { return []string{actions.NoLoss} }
 
 // withRisk puts a risk before the losses of a step, which then no longer claims to have none.
 func withRisk(lost []string, text string) []string {
-	losses := slices.DeleteFunc(slices.Clone(lost), func(s string) bool { return s == risk.None })
+	losses := slices.DeleteFunc(slices.Clone(lost), func(s string) bool { return s == actions.NoLoss })
 	return append([]string{text}, losses...)
 }
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/risk"
 )
 
 var wholeSentence = regexp.MustCompile(`^([A-Z0-9]|db\d).*\.$`)
@@ -16,7 +16,7 @@ var wholeSentence = regexp.MustCompile(`^([A-Z0-9]|db\d).*\.$`)
 func expectLossesToStandAlone(t *testing.T, name string, m *steps.Move) {
 	t.Helper()
 	for ; m != nil; m = m.Instead {
-		if slices.Contains(m.Lost, risk.None) && len(m.Lost)+len(m.GivesUp) > 1 {
+		if slices.Contains(m.Lost, actions.NoLoss) && len(m.Lost)+len(m.GivesUp) > 1 {
 			t.Errorf("%s: a step that loses nothing gives up %v, and loses %q", name, m.GivesUp, m.Lost)
 		}
 		for _, text := range m.Lost {

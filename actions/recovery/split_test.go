@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/recovery/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/hostnotes"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -61,7 +61,7 @@ func TestASplitBrain(t *testing.T) {
 		{"the other side is stopped", split(), func(t fixture) {
 			t.Choices.Keep, t.Choices.Losers = "db2:3306",
 				[]string{"db3:3306"}
-		}, "split-brain act service-stop db3: given-up", []string{risk.None}},
+		}, "split-brain act service-stop db3: given-up", []string{actions.NoLoss}},
 		{"a silent member was named", split(), func(t fixture) {
 			t.gone(1)
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}

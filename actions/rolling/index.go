@@ -6,10 +6,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/server/permit"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -210,7 +209,7 @@ func (t *progress) indexChecks(n *model.Node) []actions.Check {
 			sent = append(sent, actions.Step{Node: c.Node.ID, Text: strings.Join(sql, "; ")})
 		}
 	}
-	permit.Check(p, t.Snapshot, sent)
+	actions.CheckPrivileges(p, t.Snapshot, sent)
 	if may := t.copies.MayAlter(); may.Verdict != actions.Met {
 		p.Checks = slices.Insert(p.Checks, 1, may)
 	}

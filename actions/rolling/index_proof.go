@@ -3,8 +3,8 @@ package rolling
 import (
 	"context"
 
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/topsql"

@@ -8,13 +8,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/typed"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge"
@@ -396,7 +395,7 @@ func (t *progress) hostAction(id string) Move {
 	o := t.hostOrder(id)
 	p := service.Plan(t.Snapshot, t.Session, o)
 	if a := service.Unmended(t.Snapshot, o); a != nil && a.ID == t.Mended {
-		if declared, err := actions.Declare(t.Snapshot, t.Session, p, typed.Fixed); err == nil {
+		if declared, err := actions.Declare(t.Snapshot, t.Session, p, actions.Fixed); err == nil {
 			p = declared
 		}
 	}

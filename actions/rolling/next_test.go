@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
@@ -403,7 +402,7 @@ func TestAFailedStartIsRepeatedOnlyAfterTheOperatorHasSeenItsCause(t *testing.T)
 		t.Fatalf("at first: %+v", m)
 	}
 	s.Mended = m.Attempt.ID
-	if m = s.next(t); m.Kind != Act || !slices.Equal(m.Plan.Declared, []string{typed.Fixed}) {
+	if m = s.next(t); m.Kind != Act || !slices.Equal(m.Plan.Declared, []string{actions.Fixed}) {
 		t.Fatalf("once it is fixed: %+v", m)
 	}
 	s.Readings[2].State.Failed.Value.At = "2026-11-23 11:59:50"

@@ -5,12 +5,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/remedy"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -23,7 +21,7 @@ type obstacle struct {
 
 // The codes of the preconditions that do not depend on the state of the cluster, and of those that pass by themselves.
 var (
-	lastingCodes = []string{"no-command", permit.Code, traffic.CodeUnusable, alter.CodeDiffers, alter.CodeUnsafe, alter.CodeNameTaken}
+	lastingCodes = []string{"no-command", actions.CodeNoPrivilege, traffic.CodeUnusable, alter.CodeDiffers, alter.CodeUnsafe, alter.CodeNameTaken}
 	passingCodes = []string{actions.CodeBusy, actions.CodeNothingToDo, "unstable", "reading-stale"}
 )
 
@@ -123,7 +121,7 @@ func (t *progress) blockedBy(all []obstacle) Move {
 	_, done := t.order.verb()
 	reasons := make([]string, 0, len(all))
 	for _, o := range all {
-		reasons = append(reasons, humanize.And(o.nodes)+" cannot be "+done+": "+remedy.After(o.Evidence, o.Code))
+		reasons = append(reasons, humanize.And(o.nodes)+" cannot be "+done+": "+actions.RemedyAfter(o.Evidence, o.Code))
 	}
 	m.Why = strings.Join(reasons, ". ")
 	if len(t.runs) > 0 && !slices.ContainsFunc(all, func(o obstacle) bool { return o.Verdict == actions.Failed }) {

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
@@ -58,10 +57,10 @@ func describeBootstrap(c *hostCase, p *actions.Plan) {
 	}
 	dead := c.dead()
 	if len(dead) > 0 {
-		risk.AddLoss(p, "Writes that only "+humanize.Or(model.Names(dead))+" has are lost.")
+		actions.AddLoss(p, "Writes that only "+humanize.Or(model.Names(dead))+" has are lost.")
 	}
 	for _, n := range dead {
-		risk.Add(p, c.afterReturn(n.Name))
+		actions.AddRisk(p, c.afterReturn(n.Name))
 	}
 }
 

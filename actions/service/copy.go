@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
@@ -44,7 +43,7 @@ var copyTask = func() task {
 			}
 		}
 		text := humanize.Join(w.copyText(), w.ownTables())
-		w.leave(left.Item{Parts: []string{w.node.ID + w.copyPath()}, Text: text})
+		w.leave(actions.LeftItem{Parts: []string{w.node.ID + w.copyPath()}, Text: text})
 		return nil
 	}
 	t.cancellable = true

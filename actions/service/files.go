@@ -8,11 +8,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model/backup"
 	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -86,7 +84,7 @@ var fileRows = []*hostRow{
 		describe: func(c *hostCase, p *actions.Plan) {
 			say(p, "The data of "+c.node.Name+" is not touched.")
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
-				risk.Add(p, "The last SST was not finished, so the next start needs a full copy.")
+				actions.AddRisk(p, "The last SST was not finished, so the next start needs a full copy.")
 			}
 		},
 		verify: "The data directory is listed again.",
@@ -295,18 +293,18 @@ func stateMoved(c *hostCase) (actions.Stage, string) {
 
 // describeSST says which data is lost, and what the transfer costs the clients.
 func describeSST(c *hostCase, p *actions.Plan) {
-	risk.Add(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
+	actions.AddRisk(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
 	if c.subject.row.id == ForceSSTAnew {
-		risk.Add(p, "What is left of the old data becomes unreadable for good.")
+		actions.AddRisk(p, "What is left of the old data becomes unreadable for good.")
 	}
 	c.describeLoss(p)
-	if last := humanize.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == loss.Empty {
+	if last := humanize.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == LossEmpty {
 		say(p, last)
 	} else {
-		risk.Add(p, last)
+		actions.AddRisk(p, last)
 	}
 	c.describeDonor(p)
-	risk.Add(p, traffic.StartRisks(c.Snapshot, c.node.ID, true)...)
+	actions.AddRisk(p, traffic.StartRisks(c.Snapshot, c.node.ID, true)...)
 }
 
 func hasLeftovers(c *hostCase) actions.Check {

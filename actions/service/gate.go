@@ -5,11 +5,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -21,7 +18,7 @@ import (
 // gateChecks prove effect.DataSafe.
 var gateChecks = []hostCheck{joinsAsAnnounced, donorSound, dataKept, writesSaved}
 
-func (c *hostCase) loss() loss.Verdict { return loss.Of(c.Snapshot, &c.subject.order, c.reading()) }
+func (c *hostCase) loss() LossVerdict { return LossOf(c.Snapshot, &c.subject.order, c.reading()) }
 
 // mayGetSST reports whether the start of this plan may replace the node's data.
 func (c *hostCase) mayGetSST() bool {
@@ -30,7 +27,7 @@ func (c *hostCase) mayGetSST() bool {
 }
 
 // mayUndoData is mayGetSST, or an IST that replays on a backup what it was restored to undo.
-func (c *hostCase) mayUndoData() bool { return c.mayGetSST() || c.loss().Kind == loss.Restored }
+func (c *hostCase) mayUndoData() bool { return c.mayGetSST() || c.loss().Kind == LossRestored }
 
 // lacksPosition reports whether only a recovered position can tell between IST and SST.
 func (c *hostCase) lacksPosition() bool {
@@ -48,7 +45,7 @@ func (c *hostCase) announce() {
 		return
 	}
 	subject.announcedSST = c.mayGetSST()
-	subject.byBackup = subject.announcedSST && sst.ByBackup(c.Snapshot, subject.order, MayStart)
+	subject.byBackup = subject.announcedSST && SSTByBackup(c.Snapshot, subject.order, MayStart)
 	subject.moves = needsSST(c) && c.state().Data.Value.Movable()
 	if row.id == ForceSSTWithCopy && subject.moves { // grastate.dat goes with the data
 		row.tasks = []task{securing(copyTask), removeCacheTask, startBlank}
@@ -80,7 +77,7 @@ func (c *hostCase) needsCopy() bool {
 	if order := &c.subject.order; order.Copied || order.Discard {
 		return false
 	}
-	return c.mayUndoData() && c.loss().Kind != loss.Empty
+	return c.mayUndoData() && c.loss().Kind != LossEmpty
 }
 
 // copyObstacle returns the failed check that rules out a copy, or nil.
@@ -128,7 +125,7 @@ func donorSound(c *hostCase) actions.Check {
 		return actions.Require(true, text, "wsrep_sst_donor names "+donor.Name)
 	}
 	found := actions.Require(false, text, "the data of "+actions.Names(damaged)+" is damaged, and an SST may copy it to "+
-		c.node.Name).RefusedAs(loss.CodeDonorDamaged)
+		c.node.Name).RefusedAs(CodeDonorDamaged)
 	harm := "What " + c.node.Name + " can still read may then be unreadable on every node."
 	found.Waivers = []actions.Waiver{{Words: "copy the damaged data", Risk: harm, Deliberate: true}}
 	return found
@@ -143,18 +140,18 @@ func dataKept(c *hostCase) actions.Check {
 		return actions.Require(true, text, "decided with another step")
 	case !c.mayUndoData():
 		return actions.Require(true, text, "it needs no SST")
-	case v.Kind == loss.Empty:
+	case v.Kind == LossEmpty:
 		return actions.Require(true, text, v.Why)
 	case c.subject.row.copies || c.subject.order.Copied:
 		return actions.Require(true, text, "a copy is kept, since "+v.Why)
 	}
-	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(loss.CodeNoCopy)
+	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(CodeNoCopy)
 	if obstacle := c.subject.noCopy; obstacle != nil {
 		found = *obstacle
 	}
 	harm := humanize.Join("All that only "+c.node.Name+" has is lost, except the writes that are saved from its "+
 		"gcache.", c.ownTables())
-	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: harm, Deliberate: true}}
+	found.Waivers = []actions.Waiver{{Words: DiscardWords(c.node.Name), Risk: harm, Deliberate: true}}
 	return found
 }
 
@@ -171,28 +168,28 @@ func writesSaved(c *hostCase) actions.Check {
 	if c.subject.row.copies || c.subject.order.Copied {
 		harm = lacks + ". Their rows are then only in the copy of the data."
 	}
-	found.Waivers = []actions.Waiver{{Words: loss.UnsavedWords(c.node.Name), Risk: harm, Deliberate: true}}
-	return found.RefusedAs(loss.CodeUnsaved)
+	found.Waivers = []actions.Waiver{{Words: UnsavedWords(c.node.Name), Risk: harm, Deliberate: true}}
+	return found.RefusedAs(CodeUnsaved)
 }
 
 // describeLoss says what the plan's SST costs.
 func (c *hostCase) describeLoss(p *actions.Plan) {
 	switch v := c.loss(); v.Kind {
-	case loss.Empty:
+	case LossEmpty:
 		say(p, "No copy of "+c.node.Name+" is kept, since "+v.Why+".")
 		return
-	case loss.Writes:
-		risk.AddLoss(p, "Writes that only "+c.node.Name+" has are lost.")
+	case LossWrites:
+		actions.AddLoss(p, "Writes that only "+c.node.Name+" has are lost.")
 		if c.reading().Unsaved == "" {
 			say(p, "The writes that only "+c.node.Name+" has are saved for galeratop salvage.")
 		}
-	case loss.Restored:
-		risk.AddLoss(p, "What was restored on "+c.node.Name+" is lost, since "+v.Why+".")
+	case LossRestored:
+		actions.AddLoss(p, "What was restored on "+c.node.Name+" is lost, since "+v.Why+".")
 	default:
-		risk.AddLoss(p, c.node.Name+" may have data that the cluster lacks, since "+v.Why+".")
+		actions.AddLoss(p, c.node.Name+" may have data that the cluster lacks, since "+v.Why+".")
 	}
 	if tables := c.ownTables(); tables != "" {
-		risk.Add(p, tables)
+		actions.AddRisk(p, tables)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
@@ -84,7 +83,7 @@ func TestAStartNeedsRoomForTheCopyAndTheSSTOrTheWordsThatDiscard(t *testing.T) {
 		if code := m.plan(actions.Session{}, Start).RefusalCode(); code != c.want {
 			t.Errorf("%s: refused as %q, want %q", name, code, c.want)
 		}
-		m.declared = []string{loss.DiscardWords("db1")}
+		m.declared = []string{DiscardWords("db1")}
 		if p := m.plan(actions.Session{}, Start); p.Refusal() != "" || Copies(p) != (c.want == "") {
 			t.Errorf("%s: want a start, with a copy if that fits: %s, %+v", name, actiontest.RefusalText(p), p.Steps)
 		}

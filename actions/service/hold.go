@@ -6,10 +6,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -39,7 +37,7 @@ var holdRow = &hostRow{
 func (c *hostCase) holds() bool {
 	row := c.subject.row
 	if row.endsServer() {
-		return c.subject.order.Hold || c.lost(c.node.ID) || loss.HasDiverged(c.Snapshot, c.node.ID)
+		return c.subject.order.Hold || c.lost(c.node.ID) || HasDiverged(c.Snapshot, c.node.ID)
 	}
 	return row.id == holdID || row.replaces || row.copies
 }
@@ -73,7 +71,7 @@ func describeHold(c *hostCase, p *actions.Plan) {
 		if why := c.reading().NoHold; why != nil {
 			text = humanize.Join(text, why.Error())
 		}
-		risk.Add(p, text)
+		actions.AddRisk(p, text)
 	}
 }
 
@@ -139,7 +137,7 @@ func securing(t task) task {
 		if err := w.saveWrites(ctx); err != nil {
 			return errors.New(humanize.Join(err.Error(), "The data was not touched."))
 		}
-		accepted := slices.Contains(w.declared, loss.UnsavedWords(w.node.Name))
+		accepted := slices.Contains(w.declared, UnsavedWords(w.node.Name))
 		if writesSaved(w.hostCase).Verdict != actions.Met && !accepted {
 			return errors.New("not all writes of " + w.node.Name + " could be saved, so its data was not touched")
 		}
@@ -175,6 +173,6 @@ func mayLift(c *hostCase) actions.Check {
 		harm = "If " + c.node.Name + " was given up, the cluster goes on with the wrong data."
 	}
 	found := actions.Unproven(text, c.node.Name+" is held: a recovery has set its data aside").RefusedAs("held")
-	found.Waivers = []actions.Waiver{{Words: loss.LiftWords, Risk: harm}}
+	found.Waivers = []actions.Waiver{{Words: LiftWords, Risk: harm}}
 	return found
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/container"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -26,14 +25,14 @@ var killRow = &hostRow{
 		run:   keepingEvidence(kill), verify: wasKilled,
 	})},
 	describe: func(c *hostCase, p *actions.Plan) {
-		risk.Add(p, "The process of "+c.node.Name+" ends at once, and open transactions are rolled back at its next "+
+		actions.AddRisk(p, "The process of "+c.node.Name+" ends at once, and open transactions are rolled back at its next "+
 			"start.")
 		if judge.IsMember(c.node) {
-			risk.Add(p, c.node.Name+" is still a member. If only the connection from here is broken, "+
+			actions.AddRisk(p, c.node.Name+" is still a member. If only the connection from here is broken, "+
 				"it has clients, and they are cut off.")
 		}
 		if len(c.state().Server.Value.Scripts) > 0 {
-			risk.Add(p, "If "+c.node.Name+" is receiving the state transfer that runs on its host, "+
+			actions.AddRisk(p, "If "+c.node.Name+" is receiving the state transfer that runs on its host, "+
 				"the transfer starts over.")
 		}
 		describeHold(c, p)

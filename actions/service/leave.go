@@ -6,11 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/leaving"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/progress"
 	"github.com/galeratop/galeratop/model/galera"
@@ -144,9 +142,9 @@ func (c *hostCase) restGoesOn() (actions.Stage, string) {
 		return actions.Verifying, "The process of " + c.node.Name + " is gone, but no other node has been seen " +
 			"Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, leaving.StillMember(c.node.Name, model.Names(holding))
+		return actions.Verifying, actions.StillMember(c.node.Name, model.Names(holding))
 	}
-	return actions.Done, leaving.Stopped(c.stopText(), model.Names(rest))
+	return actions.Done, actions.LeavingResult(c.stopText(), model.Names(rest))
 }
 
 func (c *hostCase) stopText() string {
@@ -216,18 +214,18 @@ func comesBackByIST(c *hostCase) actions.Check {
 func describeLeave(c *hostCase, p *actions.Plan) {
 	describeEvidence(c, p)
 	if !c.node.Up() {
-		risk.Add(p, c.node.Name+" does not answer. Any open transactions on it are rolled back.")
+		actions.AddRisk(p, c.node.Name+" does not answer. Any open transactions on it are rolled back.")
 		return
 	}
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
-		risk.Add(p, humanize.Sentence(lost))
+		actions.AddRisk(p, humanize.Sentence(lost))
 	}
-	risk.Add(p, leaving.Clients(c.node.Name, nodes.Connections(c.node)))
-	risk.Add(p, slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
+	actions.AddRisk(p, actions.LeavingClients(c.node.Name, nodes.Connections(c.node)))
+	actions.AddRisk(p, slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
 	if dirty := progress.Dirty(c.node); dirty > 0 {
 		say(p, "Before it exits, the server writes about "+humanize.Bytes(dirty)+" of dirty pages.")
 	}
 	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
-		say(p, leaving.Quorum(q.Without(c.node.ID)), c.joinText(c.forecast(), "rejoins"))
+		say(p, actions.LeavingQuorum(q.Without(c.node.ID)), c.joinText(c.forecast(), "rejoins"))
 	}
 }

@@ -9,15 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/statefile"
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -32,7 +31,7 @@ const pagesTime = 10 * time.Second
 func (c *hostCase) hasOwnWrites() bool {
 	head, at := c.mostAdvanced(), c.reading().Position()
 	ahead := head != nil && at.Exact() && at.Seqno > head.Status().LastCommitted.V
-	return ahead || c.onLosingSide() || loss.HasDiverged(c.Snapshot, c.node.ID)
+	return ahead || c.onLosingSide() || HasDiverged(c.Snapshot, c.node.ID)
 }
 
 // keepingPages returns a stop that saves the write-sets which the server deletes then. Nothing that goes wrong there
@@ -96,9 +95,9 @@ const saveLine = "read its gcache, and save its own writes here"
 func (w *hostWork) saveWrites(ctx context.Context) error {
 	r, kind := w.reading(), w.loss().Kind
 	if w.hasOwnWrites() && w.node.Up() { // the sample is from before the stop
-		kind = loss.Writes
+		kind = LossWrites
 	}
-	needless := slices.Contains([]loss.Kind{loss.Empty, loss.Behind, loss.Restored}, kind)
+	needless := slices.Contains([]LossKind{LossEmpty, LossBehind, LossRestored}, kind)
 	saveDone := r.Saved || w.subject.order.Copied
 	if saveDone || needless || r.State.Server.Value.Running {
 		return nil
@@ -119,12 +118,12 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	switch {
 	case w.awaitsFork(saved):
 		after.Saved = false
-	case kind == loss.Writes:
+	case kind == LossWrites:
 		after.Unsaved = saved.Lost.Missing()
 	}
 	lost := w.describeLost(saved)
 	// Where nothing says that it has writes of its own, all its gcache would pass for lost.
-	if len(saved.Lost.Transactions) > 0 && (kind == loss.Writes || !saved.Lost.ForkUnknown()) {
+	if len(saved.Lost.Transactions) > 0 && (kind == LossWrites || !saved.Lost.ForkUnknown()) {
 		saved.Losses = []string{lost.ID}
 		if lost.File, err = w.store(ctx, saved, donor); err != nil {
 			return fmt.Errorf("the writes that only %s has could not be saved: %w", w.node.Name, err)
@@ -159,7 +158,7 @@ func firstWrite(side *sides.Side) string {
 
 // recordLoss opens the problem, unless nothing is lost. It ends those that this comparison refutes: the person has
 // chosen the other side after all, or a gcache that could not be read before has no writes of its own.
-func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost model.LostWrites, kind loss.Kind) error {
+func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost model.LostWrites, kind LossKind) error {
 	runner, failures := w.run.Runner, []error(nil)
 	for _, old := range w.LostWrites {
 		isOnKeptSide := old.First != "" && !old.Incomplete && old.First == firstWrite(saved.Kept)
@@ -169,7 +168,7 @@ func (w *hostWork) recordLoss(ctx context.Context, saved *salvage.Saved, lost mo
 			failures = append(failures, runner.EndLoss(ctx, old, model.LossKept))
 		}
 	}
-	if lost.File != "" || (lost.Incomplete && kind == loss.Writes) {
+	if lost.File != "" || (lost.Incomplete && kind == LossWrites) {
 		failures = append(failures, runner.RecordLoss(ctx, lost))
 	}
 	return errors.Join(failures...)
@@ -213,7 +212,7 @@ func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage
 		w.report(err.Error()) // their seqnos become a gap
 	}
 	var fork int64
-	if !other.Up() && loss.WhyRestored(theirs, kept.Log) != "" {
+	if !other.Up() && WhyRestored(theirs, kept.Log) != "" {
 		fork = theirs.Position().Seqno + 1
 	}
 	both := sides.Compare(ctx, fork, lost, kept)
@@ -243,9 +242,9 @@ func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.
 }
 
 // toSalvage names each write, since the file of another node of that side may have them all.
-func toSalvage(saved *salvage.Saved, path string) left.Item {
+func toSalvage(saved *salvage.Saved, path string) actions.LeftItem {
 	all := saved.Lost.Transactions
-	var item left.Item
+	var item actions.LeftItem
 	for _, t := range all {
 		item.Parts = append(item.Parts, fmt.Sprint(saved.Lost.History, t.Seqno, t.ID))
 	}

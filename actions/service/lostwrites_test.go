@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -26,7 +25,7 @@ func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
 	}{
 		{255, "client_loop: send disconnect: Broken pipe", ""},
 		{255, "ssh: connect to host db2 port 22: Connection timed out", ""},
-		{1, "sudo: a password is required", loss.CodeUnsaved},
+		{1, "sudo: a password is required", CodeUnsaved},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c, sim := withHosts(t, func(usual host.Through) host.Through {

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/actions/internal/sst"
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/sudoers"
 )
@@ -59,7 +58,7 @@ func joinByBackup(ctx context.Context, w *hostWork) error {
 	}
 	if !over || w.setEnvironment(ctx, sudoers.UnsetMethod) != nil {
 		text := "Once " + w.node.Name + " has joined, run on its host: " + host.Line(sudoers.UnsetMethod)
-		w.leave(left.Item{Parts: []string{w.node.ID, sudoers.MethodOption}, Text: text})
+		w.leave(actions.LeftItem{Parts: []string{w.node.ID, sudoers.MethodOption}, Text: text})
 	}
 	return err
 }
@@ -73,7 +72,7 @@ func (w *hostWork) setEnvironment(ctx context.Context, argv []string) error {
 // attemptName is the Action of this plan's start, should it fail.
 func (c *hostCase) attemptName() string {
 	if c.subject.byBackup {
-		return sst.Method
+		return BackupMethod
 	}
 	return c.subject.row.id
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/galera"
@@ -105,14 +104,14 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 func (c *hostCase) describe(p *actions.Plan, read bool) {
 	row := c.subject.row
 	if row.does.Elects() {
-		risk.AddUnknown(p, effect.SplitBrain)
+		actions.AddUnknown(p, effect.SplitBrain)
 	}
 	switch {
 	case slices.ContainsFunc(p.Checks, forbidsStart):
 		say(p, "No effect is predicted until preflight lets "+c.node.Name+" start.")
 	case read:
 		row.describe(c, p)
-		risk.Add(p, c.lostEvents()...)
+		actions.AddRisk(p, c.lostEvents()...)
 	}
 	c.addUnknowns(p, read)
 }
@@ -260,17 +259,17 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 func (c *hostCase) addUnknowns(p *actions.Plan, read bool) {
 	if o := c.subject.order.Others; o != nil {
 		for _, run := range o.Interrupted {
-			risk.AddUnknown(p, humanize.Join("A run may have been left half done when its console died.", run))
+			actions.AddUnknown(p, humanize.Join("A run may have been left half done when its console died.", run))
 		}
 	}
 	if !read {
 		return
 	}
 	if c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
-		risk.AddUnknown(p, "It is unknown "+galera.UnknownLineage+".")
+		actions.AddUnknown(p, "It is unknown "+galera.UnknownLineage+".")
 	}
 	if a := c.lastAttempt(); a != nil && c.task == 0 && c.subject.row.starts() && !c.cures(a) {
-		risk.AddUnknown(p, "The cause of the last failed start of "+c.node.Name+" may remain. "+a.Cure())
+		actions.AddUnknown(p, "The cause of the last failed start of "+c.node.Name+" may remain. "+a.Cure())
 	}
 	p.Unknowns = append(p.Unknowns, c.lockUnknowns()...)
 	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {

@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/sst"
-	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -82,7 +80,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 		return true
 	case a.Action == row.id:
 		return false // it has just been tried, with every precondition met
-	case a.Action == sst.Method, // the configured method has not been tried
+	case a.Action == BackupMethod, // the configured method has not been tried
 		slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
 		return true
 	case isRefusedByOurGuard(a), lacksSystemSchema(a):
@@ -127,7 +125,7 @@ func (c *hostCase) addLastStart(p *actions.Plan) {
 		check = actions.Unproven(text, a.String()).RefusedAs(CodeStartFailed)
 		if first := c.subject.initial; first != nil && first.State != nil && first.LogMark() == c.reading().LogMark() {
 			risk := humanize.Join("If the cause is still there, "+RetryRisk, a.Cure())
-			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: risk}}
+			check.Waivers = []actions.Waiver{{Words: actions.Fixed, Risk: risk}}
 		} else {
 			check.Verdict, check.Code, check.Evidence = actions.Failed, actions.CodeChangedByOther,
 				"it has failed again since, because "+a.String()

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -46,7 +45,7 @@ func (w *hostWork) note(text string) {
 }
 
 // leave is note for something that still matters at the end of a recovery.
-func (w *hostWork) leave(item left.Item) {
+func (w *hostWork) leave(item actions.LeftItem) {
 	w.note(item.Text)
 	w.run.Left = w.run.Left.With(item)
 }

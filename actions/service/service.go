@@ -95,7 +95,7 @@ type hostSubject struct {
 	stamp   string      // planning time, used in the names of backups
 	// announcedSST is set if the plan has said from the start that its node may get an SST.
 	announcedSST bool
-	byBackup     bool // that SST uses sst.Method, and not the configured one
+	byBackup     bool // that SST uses BackupMethod, and not the configured one
 	moves        bool // the copy is made by renaming, which leaves the node without its data
 	// noCopy is the failed check for which an ordinary start keeps no copy, or nil.
 	noCopy *actions.Check

@@ -6,13 +6,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/leaving"
-	"github.com/galeratop/galeratop/actions/internal/sst"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/progress"
 	"github.com/galeratop/galeratop/model/galera"
@@ -51,7 +48,7 @@ var serviceRows = []*hostRow{
 			lines: (*hostCase).stopCommands, run: keepingEvidence(keepingPages(stop)), verify: hasStopped,
 			timeout: 2 * time.Minute, cancellable: true,
 		})},
-		unknowns: []string{leaving.ShutdownTime},
+		unknowns: []string{actions.ShutdownTime},
 		verify: "The host is checked until no process uses the data, and the other nodes until they are Primary " +
 			"without this one.",
 		undo: undoStop,
@@ -68,9 +65,9 @@ var serviceRows = []*hostRow{
 		}},
 		describe: func(c *hostCase, p *actions.Plan) {
 			describeLeave(c, p)
-			risk.Add(p, traffic.FailbackWarnings(c.Snapshot, c.node.ID)...)
+			actions.AddRisk(p, traffic.FailbackWarnings(c.Snapshot, c.node.ID)...)
 		},
-		unknowns: []string{leaving.ShutdownTime},
+		unknowns: []string{actions.ShutdownTime},
 		verify:   "The status is polled until the server runs as a new process and is Synced in the Primary Component.",
 	},
 	{
@@ -84,7 +81,7 @@ var serviceRows = []*hostRow{
 		describe: func(c *hostCase, p *actions.Plan) {
 			now := cmp.Or(c.reading().Installed.Text, "unknown")
 			say(p, "Another version of the server is installed. The current one is "+now+".")
-			risk.AddUnknown(p, "Some packages also start the server, without the checks of galeratop.")
+			actions.AddUnknown(p, "Some packages also start the server, without the checks of galeratop.")
 		},
 		verify: "The installed version is read again.",
 	},
@@ -212,7 +209,7 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 	f := c.forecast()
 	bySST := f.Kind == galera.ProspectSST
 	if bySST {
-		risk.Add(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
+		actions.AddRisk(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
 		if _, known := c.donorSize(); known {
 			f.Size = model.Num{} // describeDonor gives the size on the host, and a plan must not have two.
 		}
@@ -221,7 +218,7 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 		say(p, "The position of "+c.node.Name+" is recovered first. If it then needs an SST, it is not started.")
 	} else {
 		if f.Kind == galera.ProspectUnknown || c.mayFallBack() {
-			risk.Add(p, "If "+c.node.Name+" gets an SST, all data is replaced by a copy from a donor.")
+			actions.AddRisk(p, "If "+c.node.Name+" gets an SST, all data is replaced by a copy from a donor.")
 		}
 		say(p, c.joinText(f, "joins"))
 		if c.mayUndoData() {
@@ -229,11 +226,11 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 		}
 	}
 	say(p, delayEffects(c)...)
-	risk.Add(p, nodes.LinkRestartWarnings(c.Case)...)
+	actions.AddRisk(p, nodes.LinkRestartWarnings(c.Case)...)
 	if bySST {
 		c.describeDonor(p)
 	}
-	risk.Add(p, traffic.StartRisks(c.Snapshot, c.node.ID, bySST)...)
+	actions.AddRisk(p, traffic.StartRisks(c.Snapshot, c.node.ID, bySST)...)
 }
 
 // donorSize returns the size of the data on the host of the forecast's donor, or else on that of another member.
@@ -256,15 +253,15 @@ func (c *hostCase) describeDonor(p *actions.Plan) {
 	copied := " while " + cmp.Or(size, "the files") + " are copied by "
 	switch {
 	case c.subject.byBackup:
-		say(p, "Writes go on"+copied+sst.Method+". The configured "+name+" would lock the only node that takes "+
+		say(p, "Writes go on"+copied+BackupMethod+". The configured "+name+" would lock the only node that takes "+
 			"writes. If the transfer fails, the unit is stopped.")
 	case method == "":
-		risk.Add(p, "The SST method is unknown. With rsync, the donor takes no writes meanwhile.")
+		actions.AddRisk(p, "The SST method is unknown. With rsync, the donor takes no writes meanwhile.")
 	case !progress.LocksDonor(method):
 		say(p, "Writes go on"+copied+name+".")
 	case len(progress.Writers(c.Snapshot)) > 1:
-		risk.Add(p, "The donor takes no writes"+copied+name+".")
+		actions.AddRisk(p, "The donor takes no writes"+copied+name+".")
 	default:
-		risk.Add(p, "All writes stop"+copied+name+".")
+		actions.AddRisk(p, "All writes stop"+copied+name+".")
 	}
 }

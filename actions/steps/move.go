@@ -31,7 +31,7 @@ type Move struct {
 	Sides     []Side           // of a split brain, the larger first
 	Means     string           // what that means
 	Will      []string         // what will happen
-	Lost      []string         // what is lost or at risk, in sentences that need no label; or only risk.None
+	Lost      []string         // what is lost or at risk, in sentences that need no label; or only actions.NoLoss
 	// Failed says why the last try of this very step came to nothing. Even the smallest screen shows it.
 	Failed string
 	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means

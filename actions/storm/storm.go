@@ -8,22 +8,22 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/queryrule"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 )
 
 // Survey is a load with all that can be done about it.
 type Survey struct {
-	*sweep.Survey
+	*kill.Survey
 	// Proxy is nil unless the copies may come through ProxySQL.
 	Proxy *queryrule.Offer
 }
 
 // Look reads the nodes of a hint, and the ProxySQLs in front of them.
-func Look(ctx context.Context, r *actions.Runner, hint sweep.Selector) *Survey {
-	v := sweep.Look(ctx, r, hint)
+func Look(ctx context.Context, r *actions.Runner, hint kill.Selector) *Survey {
+	v := kill.Look(ctx, r, hint)
 	return &Survey{v, queryrule.Look(ctx, r, v)}
 }
 
@@ -52,7 +52,7 @@ func (s Step) Label() string { return labels[s] }
 // IsRule reports whether the step is a query rule.
 func (s Step) IsRule() bool { return s == Divert || s == RollBack }
 
-var orders = map[Step]sweep.Order{
+var orders = map[Step]kill.Order{
 	KeepKilling: {Lasts: 5 * time.Minute}, KeepKillingLong: {Lasts: 30 * time.Minute},
 	Throttle: {Lasts: 5 * time.Minute, Throttles: true},
 }
@@ -98,7 +98,7 @@ func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions
 		why := "the digests cannot be read in " + model.Printable(v.Proxy.Unread.Error(), 200)
 		return Index, actions.NewRefusal(CodeUnread, why)
 	case inCall:
-		return Index, actions.NewRefusal(sweep.CodeInCall, "it may run inside a stored procedure")
+		return Index, actions.NewRefusal(kill.CodeInCall, "it may run inside a stored procedure")
 	case v.Writes: // among many closed connections, some would be just committing
 		return Index, actions.NewRefusal(CodeWrites, "a killed write may be sent again, and done twice")
 	case premise == MustNotKill:
@@ -139,7 +139,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, step Step) *ac
 
 // ByHand returns the statements for a person, if a plan is refused only because we may not send them.
 func ByHand(s *model.Snapshot, p *actions.Plan) []string {
-	return append(queryrule.ByHand(s, p), sweep.ByHand(p)...)
+	return append(queryrule.ByHand(s, p), kill.ByHand(p)...)
 }
 
 // HelpsReadOnly reports whether the step of a finding is of use to a console that may change nothing: it leads to an

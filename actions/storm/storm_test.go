@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/collector/balancer"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 )
@@ -32,7 +32,7 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		"a runaway that came back":   {old: true, premise: CameBack, want: KeepKilling},
 		"a runaway write":            {old: true, writes: true, want: KillOnce},
 		"a storm of writes":          {writes: true, want: Index, code: CodeWrites},
-		"a CALL":                     {old: true, writes: true, call: overload.SignBody, want: Index, code: sweep.CodeInCall},
+		"a CALL":                     {old: true, writes: true, call: overload.SignBody, want: Index, code: kill.CodeInCall},
 		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
 		"a leak":                     {old: true, idle: true, want: KillOnce},
 		"a storm behind ProxySQL":    {proxy: known, want: Divert},
@@ -40,7 +40,7 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		"no copy has ended yet":      {proxy: awaited, want: KillOnce},
 		"the digests cannot be read": {proxy: unread, want: Index, code: CodeUnread},
 	} {
-		load := &sweep.Survey{Selector: sweep.Selector{Nodes: []string{n.ID}, Idle: c.idle}}
+		load := &kill.Survey{Selector: kill.Selector{Nodes: []string{n.ID}, Idle: c.idle}}
 		load.Recurs, load.Writes, load.Call = !c.old, c.writes, c.call
 		v := &Survey{Survey: load}
 		if c.proxy != nil {

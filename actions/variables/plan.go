@@ -9,8 +9,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -109,7 +107,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 			p.Reject(cmp.Or(c.joined(), c.changed(p.Steps)))
 		}
 	}
-	permit.Check(p, s, p.Steps)
+	actions.CheckPrivileges(p, s, p.Steps)
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), displayValue(subject.value))))
 	}
@@ -282,11 +280,11 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 func (c *settingCase) addRisks(p *actions.Plan, dangers []model.Finding) {
 	slices.SortStableFunc(dangers, func(a, b model.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	for _, f := range dangers {
-		risk.Add(p, humanize.Join(f.Title, f.Why))
+		actions.AddRisk(p, humanize.Join(f.Title, f.Why))
 	}
 	value, _ := c.valueAfter(c.nodes[0])
 	if slices.Contains(effect.OfSetting(c.subject.name, value), effect.ClientsServed) {
-		risk.Add(p, "Clients can no longer write on "+actions.Names(c.nodes)+".")
+		actions.AddRisk(p, "Clients can no longer write on "+actions.Names(c.nodes)+".")
 	}
 }
 

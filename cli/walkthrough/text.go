@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 )
 

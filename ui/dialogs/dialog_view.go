@@ -6,9 +6,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
-	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/box"
@@ -124,7 +123,7 @@ func (m *DialogMode) form() form.Form {
 func (m *DialogMode) risks(e *console.Env, width int) []string {
 	p := e.PlanPage(width, false)
 	for _, text := range m.form().Risks {
-		if text == risk.None {
+		if text == actions.NoLoss {
 			p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, text)
 		} else {
 			p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, text)

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/dialect"
 	"github.com/galeratop/galeratop/model/threads"
@@ -99,13 +98,13 @@ func Remedy(s *console.Console, f *model.Finding) {
 
 // relieve proposes the kills of a finding, or leads to the statement's index if they run already or would do harm.
 func relieve(s *console.Console, f *model.Finding) {
-	hint := sweep.Selector{
+	hint := kill.Selector{
 		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Host: f.Blame.Host,
 		Idle: f.Action == model.CloseIdle, Nodes: f.Nodes, Together: true,
 		IdleFor: f.Blame.IdleFor, IdleForAll: f.Blame.IdleForAll,
 	}
 	for _, r := range sweeps(s) {
-		status, _ := sweep.StatusOf(r.Plan)
+		status, _ := kill.StatusOf(r.Plan)
 		if status.Includes(&hint) {
 			leadToIndex(s, r)
 			return
@@ -124,7 +123,7 @@ func relieve(s *console.Console, f *model.Finding) {
 // leadToIndex shows the plan of a run's statement, above the figures of that run.
 func leadToIndex(s *console.Console, r *console.Running) {
 	s.Mode = &RunMode{Run: r, Under: s.Mode}
-	if status, _ := sweep.StatusOf(r.Plan); status.Example.Process != nil {
+	if status, _ := kill.StatusOf(r.Plan); status.Example.Process != nil {
 		Propose(s, &sweepProposal{survey: &storm.Survey{Survey: status.Survey}, step: storm.Index})
 	}
 }

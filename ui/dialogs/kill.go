@@ -8,11 +8,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/sweep"
-	"github.com/galeratop/galeratop/internal/terminal/form"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -91,7 +90,7 @@ func killMatching(s *console.Console, m ThreadMatcher) {
 		proposeKill(s, listed, kill.PlanAll)
 		return
 	}
-	hint := sweep.Selector{Filter: filter}
+	hint := kill.Selector{Filter: filter}
 	for _, t := range listed {
 		hint.Nodes = lists.AppendNew(hint.Nodes, t.Node.ID)
 	}

@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/accountlimit"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -30,7 +30,7 @@ var (
 	_ chooser    = (*limitProposal)(nil)
 )
 
-func proposeLimit(s *console.Console, status *sweep.Status) {
+func proposeLimit(s *console.Console, status *kill.Status) {
 	if why := whyNoSurvey(s, false); why != "" {
 		s.Notify(why)
 		return
@@ -46,7 +46,7 @@ func (p *limitProposal) Pending() string {
 }
 
 func (p *limitProposal) Next(s *console.Console) tea.Cmd {
-	var known *sweep.Survey
+	var known *kill.Survey
 	if p.survey != nil {
 		known = p.survey.Survey
 	}
@@ -124,7 +124,7 @@ func (p *limitProposal) About(e *console.Env) (lines []string) {
 // Run lets kills go on beside the limit, so that lifting it brings back the service of now.
 func (p *limitProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 	for _, r := range sweeps(s) {
-		if old, _ := sweep.StatusOf(r.Plan); old.Same(&p.survey.Selector) {
+		if old, _ := kill.StatusOf(r.Plan); old.Same(&p.survey.Selector) {
 			p.survey.CompareWith(old.Now)
 		}
 	}

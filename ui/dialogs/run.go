@@ -9,8 +9,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/progress"
 	"github.com/galeratop/galeratop/model/threads"
@@ -193,8 +193,8 @@ func (m *RunMode) order() []int {
 
 // progressStyle highlights a progress message if the step went wrong, or if kills fail or have paused.
 func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.Style {
-	tally, _ := sweep.TallyOf(p)
-	switch status, _ := sweep.StatusOf(p); {
+	tally, _ := kill.TallyOf(p)
+	switch status, _ := kill.StatusOf(p); {
 	case stage > actions.Done:
 		return e.StageStyle(stage)
 	case status.Err != nil, status.WhenPaused.Known:

@@ -9,9 +9,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -19,7 +19,7 @@ import (
 // looker is what the dialogs of a statement and of its account's limit share. Both stand still while they are read: the
 // servers are asked again only while the plan is refused.
 type looker struct {
-	hint    sweep.Selector
+	hint    kill.Selector
 	session actions.Session
 	choice  int
 	looking bool
@@ -47,7 +47,7 @@ func (p *looker) printed() []string { return p.byHand }
 const readingThreads = "Reading the threads; this changes nothing"
 
 // next reads the servers with look if that is due, and else measures the service. known is nil before the first look.
-func (p *looker) next(s *console.Console, known *sweep.Survey, look func(context.Context) tea.Msg) tea.Cmd {
+func (p *looker) next(s *console.Console, known *kill.Survey, look func(context.Context) tea.Msg) tea.Cmd {
 	const again = 5 * time.Second
 	due := known == nil || (p.refused && s.Now().Sub(p.looked) >= again)
 	ctx, runner := s.Ctx, s.Opt.Runner
@@ -70,7 +70,7 @@ type surveyReply struct {
 	of     proposal
 	looker *looker
 	first  bool
-	survey *sweep.Survey
+	survey *kill.Survey
 	take   func(*console.Console)
 }
 

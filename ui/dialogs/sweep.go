@@ -7,10 +7,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/model/privacy"
@@ -20,14 +20,14 @@ import (
 
 // statementSelector is a pane or a mode whose selection may be a statement, with all its copies.
 type statementSelector interface {
-	SelectedStatement() (hint sweep.Selector, ok bool)
+	SelectedStatement() (hint kill.Selector, ok bool)
 }
 
-func selectedStatement(s *console.Console) (sweep.Selector, bool) {
+func selectedStatement(s *console.Console) (kill.Selector, bool) {
 	if from, can := activeSelector(s).(statementSelector); can && s.Opt.Runner != nil {
 		return from.SelectedStatement()
 	}
-	return sweep.Selector{}, false
+	return kill.Selector{}, false
 }
 
 // sweepProposal is a step against what a selector covers, awaiting confirmation.
@@ -86,7 +86,7 @@ func (p *sweepProposal) Pending() string {
 }
 
 func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
-	var known *sweep.Survey
+	var known *kill.Survey
 	switch {
 	case p.survey == nil:
 	case p.step == storm.Index:
@@ -175,7 +175,7 @@ func (p *sweepProposal) toggle(key string) bool {
 // Run replaces an earlier run for the same threads, unless it kills only once.
 func (p *sweepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 	for _, r := range sweeps(s) {
-		old, _ := sweep.StatusOf(r.Plan)
+		old, _ := kill.StatusOf(r.Plan)
 		if !old.Same(&p.survey.Selector) {
 			continue
 		}
@@ -214,7 +214,7 @@ func digestLines(e *console.Env, all []balancer.Digest) (lines []string) {
 }
 
 // selectorLines says what a survey covers.
-func selectorLines(e *console.Env, v *sweep.Survey) (lines []string) {
+func selectorLines(e *console.Env, v *kill.Survey) (lines []string) {
 	const shown, oneLine, threeLines = 2, 72, 220
 	switch {
 	case v.Idle:

@@ -10,11 +10,11 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/alter"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/dialect"
 	"github.com/galeratop/galeratop/model/indexadvice"
@@ -27,7 +27,7 @@ import (
 // sweeps returns the runs that keep killing.
 func sweeps(s *console.Console) []*console.Running {
 	return slices.DeleteFunc(s.Unfinished(), func(r *console.Running) bool {
-		status, _ := sweep.StatusOf(r.Plan)
+		status, _ := kill.StatusOf(r.Plan)
 		return status.Until.IsZero()
 	})
 }
@@ -35,8 +35,8 @@ func sweeps(s *console.Console) []*console.Running {
 // KillsOf returns the runs that keep killing a statement, which is in normal form.
 func KillsOf(s *console.Console, form string) []*console.Running {
 	return slices.DeleteFunc(sweeps(s), func(r *console.Running) bool {
-		status, _ := sweep.StatusOf(r.Plan)
-		return status.Filter != nil || !status.Includes(&sweep.Selector{Form: form})
+		status, _ := kill.StatusOf(r.Plan)
+		return status.Filter != nil || !status.Includes(&kill.Selector{Form: form})
 	})
 }
 
@@ -65,7 +65,7 @@ func (k *nextKeys) add(proposed bool, name, key string, run func(*console.Consol
 }
 
 // asksAgain opens the dialog for the statement of an earlier sweep.
-func asksAgain(status *sweep.Status, p sweepProposal) func(*console.Console) tea.Cmd {
+func asksAgain(status *kill.Status, p sweepProposal) func(*console.Console) tea.Cmd {
 	p.hint = status.Selector
 	return without(func(s *console.Console) { proposeSweep(s, &p) })
 }
@@ -73,13 +73,13 @@ func asksAgain(status *sweep.Status, p sweepProposal) func(*console.Console) tea
 // sweepKeys returns what can follow a sweep. proposes is true if the first is also on a: a lasting step after a single
 // kill whose statement has come back, and else the index, for which such a step only buys time.
 func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, proposes bool) {
-	status, is := sweep.StatusOf(m.Run.Plan)
+	status, is := kill.StatusOf(m.Run.Plan)
 	keeps := !m.Run.Over && !status.Until.IsZero()
 	if !is || (!keeps && !m.Run.Over) {
 		return nil, false
 	}
 	var next nextKeys
-	tally, kills := sweep.TallyOf(m.Run.Plan)
+	tally, kills := kill.TallyOf(m.Run.Plan)
 	rule, isRule := queryrule.StatusOf(m.Run.Plan)
 	cancel := without(func(*console.Console) { m.cancel() })
 	switch {
@@ -104,7 +104,7 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	return next.all, next.proposes
 }
 
-func (k *nextKeys) addOtherKills(status *sweep.Status, tally sweep.Tally, keeps bool, now *model.Snapshot) {
+func (k *nextKeys) addOtherKills(status *kill.Status, tally kill.Tally, keeps bool, now *model.Snapshot) {
 	switch {
 	case !keeps || tally.Throttles:
 		proposed := tally.CameBack && !status.Writes && status.MayRepeat(now)
@@ -116,7 +116,7 @@ func (k *nextKeys) addOtherKills(status *sweep.Status, tally sweep.Tally, keeps 
 }
 
 // addLimit adds a step that is never proposed.
-func (k *nextKeys) addLimit(status *sweep.Status, now *model.Snapshot) {
+func (k *nextKeys) addLimit(status *kill.Status, now *model.Snapshot) {
 	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
 	if status.User != "" && troubled {
 		limits := without(func(s *console.Console) { proposeLimit(s, status) })
@@ -125,7 +125,7 @@ func (k *nextKeys) addLimit(status *sweep.Status, now *model.Snapshot) {
 }
 
 // keepAway proposes what follows a single kill. Beside a query rule, these copies were in ProxySQL's queue before it.
-func keepAway(status *sweep.Status) func(*console.Console) tea.Cmd {
+func keepAway(status *kill.Status) func(*console.Console) tea.Cmd {
 	return func(s *console.Console) tea.Cmd {
 		return asksAgain(status, sweepProposal{cures: !HasQueryRule(s), premise: storm.CameBack})(s)
 	}
@@ -177,7 +177,7 @@ type figure struct {
 }
 
 func figuresOf(p *actions.Plan) []figure {
-	status, _ := sweep.StatusOf(p)
+	status, _ := kill.StatusOf(p)
 	before, now := &status.Before, &status.Now
 	if !before.Known || !now.Known {
 		return nil
@@ -190,7 +190,7 @@ func figuresOf(p *actions.Plan) []figure {
 		{"refused logins/s", "refused/s", before.Refused, now.Refused},
 		{"killed by us/s", "kills/s", before.Killed, now.Killed},
 	}
-	if tally, _ := sweep.TallyOf(p); tally.Lasts == 0 { // the count says it
+	if tally, _ := kill.TallyOf(p); tally.Lasts == 0 { // the count says it
 		return figures[:len(figures)-1]
 	}
 	return figures
@@ -199,7 +199,7 @@ func figuresOf(p *actions.Plan) []figure {
 // addSweep adds the service of the clients, the keys that lead on, and the statement of a sweep.
 func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 	const name, number = 22, 8
-	status, is := sweep.StatusOf(m.Run.Plan)
+	status, is := kill.StatusOf(m.Run.Plan)
 	if !is {
 		return
 	}
@@ -215,7 +215,7 @@ func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 		if i == 0 {
 			row(e.St.Dim, "on all nodes", "before", later)
 		}
-		row(e.St.Text, f.name, sweep.Rate(f.before), sweep.Rate(f.now))
+		row(e.St.Text, f.name, kill.Rate(f.before), kill.Rate(f.now))
 	}
 	p.Gap()
 	keys, proposes := m.sweepKeys(e.Snap)
@@ -234,7 +234,7 @@ func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 
 // sweepBar returns a line with the selector, and one with the service or with the reason for a pause.
 func sweepBar(s *console.Console, r *console.Running) []string {
-	status, _ := sweep.StatusOf(r.Plan)
+	status, _ := kill.StatusOf(r.Plan)
 	what := s.RedactPlan(r.Plan.Title)
 	if lines := selectorLines(&s.Env, status.Survey); len(lines) > 0 && !status.Idle && status.Table == "" {
 		what = lines[0]
@@ -261,7 +261,7 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 		arrow = ">"
 	}
 	for _, f := range figuresOf(r.Plan) {
-		figures.WriteString(" " + f.short + " " + sweep.Rate(f.before) + arrow + sweep.Rate(f.now) + gap)
+		figures.WriteString(" " + f.short + " " + kill.Rate(f.before) + arrow + kill.Rate(f.now) + gap)
 	}
 	service := s.Line(s.Width).Put(s.St.Text, cmp.Or(figures.String(), " the clients' service is not measured yet"))
 	return []string{watchBar(s, s.St.Alert, left+" left", what, count), service.String()}

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -70,7 +69,7 @@ func (m *WatchMode) commands() []console.Action {
 // proposeLastHit leads from a rule that a storm has overrun to a sweep, which has no cap.
 func (w *WatchState) proposeLastHit(s *console.Console) {
 	t := &w.Hits[len(w.Hits)-1].Thread
-	hint := sweep.Selector{Form: sqltext.Normalise(t.Query), Nodes: []string{t.Node.ID}, User: t.User}
+	hint := kill.Selector{Form: sqltext.Normalise(t.Query), Nodes: []string{t.Node.ID}, User: t.User}
 	proposeSweep(s, &sweepProposal{looker: looker{hint: hint}, cures: true, premise: storm.CameBack})
 }
 

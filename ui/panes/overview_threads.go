@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -23,7 +23,7 @@ func (o *Overview) SelectedThreads() []threads.Thread {
 }
 
 // SelectedStatement returns the statement of the folded row under the cursor.
-func (o *Overview) SelectedStatement() (sweep.Selector, bool) { return o.copies.Selected().Statement() }
+func (o *Overview) SelectedStatement() (kill.Selector, bool) { return o.copies.Selected().Statement() }
 
 // foldCopies spares the work for nodes on which no statement has run for a second.
 func (o *Overview) foldCopies(rows []statements.BusyRow) {

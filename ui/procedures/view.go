@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/progress"
 	"github.com/galeratop/galeratop/ui/console"
@@ -137,8 +137,8 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 }
 
 func lossLines(e *console.Env, p *console.Page, m *steps.Move) *console.Page {
-	if slices.Equal(m.Lost, []string{risk.None}) {
-		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, risk.None)
+	if slices.Equal(m.Lost, []string{actions.NoLoss}) {
+		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, actions.NoLoss)
 	}
 	return p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, humanize.Join(losses(m)...))
 }

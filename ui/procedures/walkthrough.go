@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/schema/alter"
-	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/dialogs"
-
 	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
 // Walkthrough shows a procedure step by step. Running work continues after its screen is closed.

@@ -6,7 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/sqltext"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threadfilter"
 	"github.com/galeratop/galeratop/model/threads"
@@ -98,7 +98,7 @@ func (q *Queries) foldCopies() {
 }
 
 // SelectedStatement returns the statement of the folded row under the cursor.
-func (q *Queries) SelectedStatement() (sweep.Selector, bool) {
+func (q *Queries) SelectedStatement() (kill.Selector, bool) {
 	hint, ok := q.copies.Selected().Statement()
 	return hint, ok && len(q.List.Tags) == 0
 }

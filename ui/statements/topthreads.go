@@ -8,7 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -116,7 +116,7 @@ func (m *topDetail) WhyNoThread() string { return m.p.whyNoThread(&m.row) }
 
 // hintOf returns what a sweep needs to find a row's statement. A single copy that has run for long is better killed
 // as the thread that it is.
-func (p *top) hintOf(r *topRow) (hint sweep.Selector, ok bool) {
+func (p *top) hintOf(r *topRow) (hint kill.Selector, ok bool) {
 	const long = 10 * time.Second
 	if r == nil || r.Kind != topsql.Statement {
 		return hint, false
@@ -132,15 +132,15 @@ func (p *top) hintOf(r *topRow) (hint sweep.Selector, ok bool) {
 }
 
 // SelectedStatement returns the statement under the cursor.
-func (p *topPane) SelectedStatement() (sweep.Selector, bool) {
+func (p *topPane) SelectedStatement() (kill.Selector, bool) {
 	if v, ok := p.topView.(*top); ok {
 		return v.hintOf(v.List.Current())
 	}
-	return sweep.Selector{}, false
+	return kill.Selector{}, false
 }
 
 // SelectedStatement returns the statement that is shown.
-func (m *topDetail) SelectedStatement() (sweep.Selector, bool) { return m.p.hintOf(&m.row) }
+func (m *topDetail) SelectedStatement() (kill.Selector, bool) { return m.p.hintOf(&m.row) }
 
 // ExplainExample opens the plan of a call that has ended, with the advice for it.
 func (p *topPane) ExplainExample(s *console.Console, n *model.Node, call model.Process) tea.Cmd {

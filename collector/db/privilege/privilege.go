@@ -1,5 +1,5 @@
 // Package privilege knows which privilege a statement that changes a server needs, by flavour and release. What an
-// account has is read by collector/db, and what follows for a plan is in internal/server/permit.
+// account has is read by collector/db, and what follows for a plan is in actions.
 package privilege
 
 import (

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/accountlimit"
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/source"
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model/diagnosis"
 )
 

@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -163,11 +162,11 @@ func stormOnPXC(t *testing.T, c *cluster.Cluster) {
 		keepSending(t, c.Node(1), storm)
 	}
 	seen := console.Thread("the storm", func(t *threads.Thread) bool { return t.Query == storm })
-	hint := sweep.Selector{Form: sqltext.Normalise(storm), Nodes: []string{seen.Node.ID}}
-	survey := sweep.Look(t.Context(), console.Runner, hint)
-	plan := survey.Plan(console.Latest(), actions.Session{}, sweep.Order{Lasts: 6 * time.Second})
+	hint := kill.Selector{Form: sqltext.Normalise(storm), Nodes: []string{seen.Node.ID}}
+	survey := kill.Look(t.Context(), console.Runner, hint)
+	plan := survey.Plan(console.Latest(), actions.Session{}, kill.Order{Lasts: 6 * time.Second})
 	result, _ := console.RunPlan(plan)
-	if status, _ := sweep.TallyOf(plan); result.Stage != actions.Done || status.Killed < 2*copies {
+	if status, _ := kill.TallyOf(plan); result.Stage != actions.Done || status.Killed < 2*copies {
 		t.Errorf("want each client hit again and again: %+v", result)
 	}
 	t.Log(result.Text)

@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 )
 

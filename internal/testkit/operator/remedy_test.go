@@ -61,7 +61,7 @@ func oneWriter(balancers int) group.Balancing {
 }
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do. It has no
-// plugins or accounts either: TestASymptomIsFollowedUp and the tests of internal/sweep try those on real servers.
+// plugins or accounts either: TestASymptomIsFollowedUp and the tests of actions/kill try those on real servers.
 // Nor has it processors to starve a member of, or disks that fill: see TestARealStarvedMemberIsNamedAndEvicted.
 // Its balancers have neither limits nor rules: see TestAnOverloadBehindProxySQLIsCuredThere.
 var notSimulated = []string{

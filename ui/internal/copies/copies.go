@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -33,11 +33,11 @@ type Group struct {
 
 // Statement selects the group's statement, whose copies may come and go faster than they can be listed. It is false
 // for a queue, and if that would hit a thread of another row. g may be nil.
-func (g *Group) Statement() (sweep.Selector, bool) {
+func (g *Group) Statement() (kill.Selector, bool) {
 	if g == nil || g.blocker != 0 || !g.whole {
-		return sweep.Selector{}, false
+		return kill.Selector{}, false
 	}
-	return sweep.Selector{Form: g.form, User: g.user, Nodes: []string{g.node}}, true
+	return kill.Selector{Form: g.form, User: g.user, Nodes: []string{g.node}}, true
 }
 
 // Times returns a count as in "×300".

@@ -1,7 +1,7 @@
 // Package request has the messages by which a view asks the console's shell for a procedure that it cannot import.
 package request
 
-import "github.com/galeratop/galeratop/internal/schema/alter"
+import "github.com/galeratop/galeratop/actions/alter"
 
 // AddIndex asks for the procedure that adds an advised index.
 type AddIndex struct{ Order *alter.Order }

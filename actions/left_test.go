@@ -1,0 +1,19 @@
+package actions
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestOnlyWhatAnotherItemHasIsDropped(t *testing.T) {
+	for given, want := range map[string]string{"ab abc": "abc", "abc bc": "abc", "ab ab": "ab", "abc abd": "abc abd"} {
+		var list LeftList
+		for text := range strings.FieldsSeq(given) {
+			list = list.With(LeftItem{strings.Split(text, ""), text})
+		}
+		if !slices.EqualFunc(list, strings.Fields(want), func(item LeftItem, text string) bool { return item.Text == text }) {
+			t.Errorf("%s: %v", given, list)
+		}
+	}
+}

@@ -1,0 +1,23 @@
+package actions
+
+// This file marks the sentences of a plan that say what is lost or at risk.
+
+// AddRisk adds effects that the person who confirms a plan must see. Call it after the plan's other effects are set, with
+// the worst first.
+func AddRisk(p *Plan, texts ...string) {
+	p.Effects, p.Risks = append(p.Effects, texts...), append(p.Risks, texts...)
+}
+
+// AddLoss adds the risk that says which data is lost.
+func AddLoss(p *Plan, text string) {
+	AddRisk(p, text)
+	p.Loss = text
+}
+
+// AddUnknown adds a risk that cannot be checked.
+func AddUnknown(p *Plan, texts ...string) {
+	p.Unknowns, p.Risks = append(p.Unknowns, texts...), append(p.Risks, texts...)
+}
+
+// NoLoss stands in the place of the losses of a step that has none. The form shows it without a warning sign.
+const NoLoss = "No data is lost in this step."
