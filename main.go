@@ -5,9 +5,8 @@ import (
 	"embed"
 	"os"
 
-	"github.com/galeratop/galeratop/cli"
-	"github.com/galeratop/galeratop/internal/process/heap"
-	"github.com/galeratop/galeratop/internal/terminal/manual"
+	"github.com/galeratop/galeratop/ui/cli"
+	"github.com/galeratop/galeratop/ui/cli/manual"
 )
 
 //go:embed docs/*.md docs/*/*.md
@@ -15,7 +14,7 @@ var pages embed.FS
 
 func main() {
 	if os.Getenv("GOGC") == "" {
-		heap.Pace()
+		cli.PaceHeap()
 	}
 	manual.Files = pages
 	os.Exit(cli.Main())

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // manualPath matches a path into the manual, but not the end of a URL or of another project's path.
@@ -26,7 +26,7 @@ func TestEveryPathIntoTheManualExists(t *testing.T) {
 			return nil
 		}
 		// Its constant is as released: what counts is the file that users get.
-		if path == "../internal/terminal/sample/sample.go" {
+		if path == "../ui/config/sample_text.go" {
 			path = t.TempDir() + "/config.toml"
 			must(t, config.WriteSample(path))
 		}

@@ -3,8 +3,8 @@ package ui
 import (
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/bundle"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 func TestTheTextTakesTheWayThatTheTerminalHas(t *testing.T) {
@@ -18,13 +17,13 @@ func TestTheTextTakesTheWayThatTheTerminalHas(t *testing.T) {
 	t.Setenv("TMUX", "socket")
 	var s console.Console
 	s.Ctx, s.Opt.Output = t.Context(), os.Stdout
-	clipboard.Copy(&s, "it", "text\n")()
+	console.CopyText(&s, "it", "text\n")()
 	if got, err := os.ReadFile(dir + "/tmux.buffer"); string(got) != "text\n" {
 		t.Errorf("%q, %v", got, err)
 	}
 	t.Setenv("TMUX", "")
 	t.Setenv("STY", "7.pts-0")
-	if clipboard.Copy(&s, "it", "text") != nil {
+	if console.CopyText(&s, "it", "text") != nil {
 		t.Error("screen drops the sequence")
 	}
 }

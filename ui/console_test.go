@@ -311,7 +311,7 @@ func TestATerminalThatHungUpIsNoticed(t *testing.T) {
 	}
 	lost := 0
 	tell := func() { lost++ }
-	in, out := &tty{r, tell}, &tty{w, tell}
+	in, out := &watchedTerminal{r, tell}, &watchedTerminal{w, tell}
 	if _, err := out.Write([]byte("x")); err != nil || lost != 0 {
 		t.Fatalf("a good write: %v, lost %d times", err, lost)
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // maxClipboard is the clipboard size, in bytes, that most terminals accept.
@@ -29,7 +28,7 @@ func copyRow(s *console.Console) tea.Cmd {
 			lines = append(lines, model.Printable(rows[0][i]+": "+cell, 0))
 		}
 	}
-	return clipboard.Copy(s, "the row", strings.Join(lines, "\n"))
+	return console.CopyText(s, "the row", strings.Join(lines, "\n"))
 }
 
 // markdownCell escapes client text so that it cannot become a link, an image or another cell.
@@ -56,6 +55,6 @@ func copyList(s *console.Console) tea.Cmd {
 		}
 		copied = i
 	}
-	return clipboard.Copy(s, fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, humanize.Count(len(rows)-1, "row")),
+	return console.CopyText(s, fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, humanize.Count(len(rows)-1, "row")),
 		b.String())
 }

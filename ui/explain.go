@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 	"github.com/galeratop/galeratop/ui/procedures"
 )
 
@@ -142,7 +141,7 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case k.String() == "v":
 		s.Mode = nil
 	case k.String() == "y":
-		return clipboard.Copy(&s.Console, "the finding with its evidence", s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
+		return console.CopyText(&s.Console, "the finding with its evidence", s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
 	case k.String() == "A" && m.over.IsZero():
 		if why := s.whyNoAck(); why != "" {
 			s.Notify("A: " + why)

@@ -22,7 +22,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
@@ -32,6 +31,7 @@ import (
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/ui/bundle"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -7,7 +7,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
 	"github.com/galeratop/galeratop/ui/procedures"
 )
 
@@ -36,7 +35,7 @@ func (m *quitMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 func (m *quitMode) Body(s *console.Console, width, height int) []string {
-	q := box.Question{Word: "Quit", Title: "The action has ended meanwhile.", Prompt: box.YesOrNo("Quit now?", "quits")}
+	q := draw.Question{Word: "Quit", Title: "The action has ended meanwhile.", Prompt: draw.YesOrNo("Quit now?", "quits")}
 	for _, r := range s.Unfinished() {
 		q.Title, q.Effects = "An action is still running.", append(q.Effects, s.RedactPlan(r.Summary()))
 		q.Risk = "If you quit, the step in progress is finished and no other is started. Repeated kills end, and " +

@@ -14,9 +14,8 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/terminal/charset"
-	"github.com/galeratop/galeratop/internal/terminal/sequences"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/tty"
 )
 
 // ErrTerminalLost is returned by Run when the terminal went away.
@@ -38,7 +37,7 @@ const framesPerSecond = 10
 func Run(ctx context.Context, feed console.Feed, opt console.Options) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	options := []tea.ProgramOption{sequences.Guard()}
+	options := []tea.ProgramOption{tty.GuardSequences()}
 	if opt.Output == nil {
 		restore, err := terminal(ctx, cancel, &options)
 		if err != nil {
@@ -119,14 +118,14 @@ func contextError(ctx context.Context) error {
 
 // terminal checks that the terminal can show the console, and cancels ctx on a signal or a failed read or write.
 func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]tea.ProgramOption) (restore func(), err error) {
-	if err := charset.Unfit(term.IsTerminal(os.Stdout.Fd())); err != nil {
+	if err := tty.Unfit(term.IsTerminal(os.Stdout.Fd())); err != nil {
 		return nil, err
 	}
 	lost := func() { cancel(ErrTerminalLost) }
-	*options = append(*options, tea.WithOutput(&tty{os.Stdout, lost}))
+	*options = append(*options, tea.WithOutput(&watchedTerminal{os.Stdout, lost}))
 	restore = func() {}
 	if term.IsTerminal(os.Stdin.Fd()) {
-		*options = append(*options, tea.WithInput(&tty{os.Stdin, lost}))
+		*options = append(*options, tea.WithInput(&watchedTerminal{os.Stdin, lost}))
 		if before, err := term.GetState(os.Stdin.Fd()); err == nil {
 			// The program may be blocked and never restore the terminal; doing it twice is harmless.
 			restore = func() { _ = term.Restore(os.Stdin.Fd(), before) }
@@ -149,14 +148,14 @@ func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]te
 	return restore, nil
 }
 
-// tty detects a lost terminal. Bubble Tea itself ignores EOF on input and failed writes.
-type tty struct {
+// watchedTerminal detects a lost terminal. Bubble Tea itself ignores EOF on input and failed writes.
+type watchedTerminal struct {
 	*os.File
 	lost func()
 }
 
 // Read treats EOF or an error as a hangup.
-func (t *tty) Read(p []byte) (int, error) {
+func (t *watchedTerminal) Read(p []byte) (int, error) {
 	n, err := t.File.Read(p)
 	if err != nil || (n == 0 && len(p) > 0) {
 		t.lost()
@@ -165,7 +164,7 @@ func (t *tty) Read(p []byte) (int, error) {
 }
 
 // Write treats an error as a hangup.
-func (t *tty) Write(p []byte) (int, error) {
+func (t *watchedTerminal) Write(p []byte) (int, error) {
 	n, err := t.File.Write(p)
 	if err != nil {
 		t.lost()

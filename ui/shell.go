@@ -14,17 +14,16 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/request"
 	"github.com/galeratop/galeratop/ui/panes"
 	"github.com/galeratop/galeratop/ui/procedures"
 	"github.com/galeratop/galeratop/ui/table"
+	"github.com/galeratop/galeratop/ui/tty"
 )
 
 // historyTicks is how many ticks are kept for graphs.
@@ -135,7 +134,7 @@ func (s *shell) Init() tea.Cmd {
 		cmds = append(cmds, tea.RequestBackgroundColor)
 	}
 	if !s.Opt.ASCII && s.Opt.Output == os.Stdout {
-		cmds = append(cmds, charset.Probe())
+		cmds = append(cmds, tty.Probe())
 	}
 	return vital(tea.Batch(cmds...))
 }
@@ -229,7 +228,7 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 		return nil, true
 	case tea.ColorProfileMsg:
 		if !s.Opt.NoColor {
-			s.profile = charset.Colours(msg.Profile, s.Opt.Output)
+			s.profile = tty.Colours(msg.Profile, s.Opt.Output)
 			s.restyle()
 		}
 		return nil, true
@@ -274,10 +273,10 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 		return nil, true
 	case procedures.Continuation:
 		return msg(&s.Console), true
-	case request.AddIndex:
+	case console.AddIndex:
 		s.rolling.ChangeIndex(&s.Console, msg.Order)
 		return nil, true
-	case request.SavePrefs:
+	case console.SavePrefs:
 		return s.savePrefs(), false
 	case eventMsg:
 		s.applyEvent(msg)
@@ -359,12 +358,12 @@ func (s *shell) fitBackground(background tea.BackgroundColorMsg) {
 }
 
 func (s *shell) fitCharset(answer tea.CursorPositionMsg) tea.Cmd {
-	if !charset.ProbeFailed(answer) {
+	if !tty.ProbeFailed(answer) {
 		return nil
 	}
 	s.G = draw.ASCII
 	s.Refresh()
-	return charset.Repair()
+	return tty.Repair()
 }
 
 func (s *shell) useTheme(name string) {

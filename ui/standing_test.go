@@ -8,10 +8,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/serving/exporter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/serve/exporter"
 )
 
 // checkStandings fails unless the verdict, the cards, the metrics and recover say of each node what the judge does.

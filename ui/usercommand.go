@@ -19,7 +19,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // userKeys returns the user-defined commands, which override all other keys.
@@ -149,7 +148,7 @@ func (m *confirmUserMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // Body shows exactly what is run.
 func (m *confirmUserMode) Body(s *console.Console, width, height int) []string {
-	b := box.In(width, height)
+	b := draw.BoxIn(width, height)
 	b.Word, b.Style = "Confirm", s.St.Title
 	head := s.PlanPage(b.Width, false).Words(s.St.Title, "Run "+m.name+"? It runs on this machine, without a shell.")
 	p, question := head.Part(b.Width), head.Part(b.Width)
@@ -159,7 +158,7 @@ func (m *confirmUserMode) Body(s *console.Console, width, height int) []string {
 	if m.Early {
 		question.Note(s.St.Notice, console.TooEarly)
 	}
-	question.Banner(s.St.Alert, box.YesOrNo("Run this?", "runs it"))
+	question.Banner(s.St.Alert, draw.YesOrNo("Run this?", "runs it"))
 	words := m.WindowWithMore(&s.Env, p.Lines(), b.Width, max(1, b.Height-head.Height()-question.Height()))
 	return b.Over(s.Kit, s.ViewPane(width, height), slices.Concat(head.Lines(), words, question.Lines()), width, height)
 }

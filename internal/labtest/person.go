@@ -15,11 +15,11 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/inventory"
-	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // Person is a scripted operator that reads a walkthrough's output and answers its prompts.

@@ -1,11 +1,10 @@
 package console
 
 import (
-	"github.com/galeratop/galeratop/ui/draw"
-
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/internal/box"
+	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // accepter is a feed that waits for approval before connecting to a server known only from the group or a replication
@@ -62,9 +61,9 @@ func (m *acceptMode) Body(s *Console, width, height int) []string {
 			"Any account that may replicate can register there under any address. If this server is not yours, it gets your account's password.",
 		}
 	}
-	q := box.Question{
+	q := draw.Question{
 		Word: title, Title: "Connect to " + e.Redact(m.node.Address) + "?", Risk: why[1], Effects: why[:1],
-		Prompt: box.YesOrNo("Is it yours?", "connects"), Early: m.Early,
+		Prompt: draw.YesOrNo("Is it yours?", "connects"), Early: m.Early,
 	}
 	return q.Over(e.Kit, s.ViewPane(width, height), width, height)
 }

@@ -1,13 +1,10 @@
 package console
 
-import (
-	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
-)
+import "github.com/galeratop/galeratop/ui/draw"
 
 // Ask adds a question, set off from the text around it by a box.
 func (p *Page) Ask(title string, st draw.Style, height int, fill func(*Page)) *Page {
-	b := box.In(p.Width, height)
+	b := draw.BoxIn(p.Width, height)
 	b.Word, b.Style = title, st
 	inside := p.Part(b.Width)
 	fill(inside)

@@ -3,7 +3,7 @@ package console
 import (
 	"time"
 
-	"github.com/galeratop/galeratop/ui/internal/box"
+	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // ConfirmDelay is how long a prompt is shown before a key counts as an answer. Type-ahead and pasted text were meant
@@ -26,4 +26,4 @@ func (q *Question) TooSoon(s *Console) bool {
 }
 
 // TooEarly is the message for such a key.
-const TooEarly = box.TooEarly
+const TooEarly = draw.TooEarly

@@ -10,7 +10,6 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // maxChanges is how many of the changes since the dialog opened are listed.
@@ -28,16 +27,16 @@ func ProductionNote(s *console.Console) string {
 func (m *DialogMode) Body(s *console.Console, width, height int) []string {
 	step, isStep := m.Proposal.(procedureStep)
 	if !isStep {
-		b := box.In(width, height)
+		b := draw.BoxIn(width, height)
 		b.Note = ProductionNote(s)
 		return b.Over(s.Kit, s.ViewPane(width, height), m.fill(s, &b), width, height)
 	}
-	b := box.In(width, height-1) // the procedure has a heading
+	b := draw.BoxIn(width, height-1) // the procedure has a heading
 	return step.Around(s, b.Draw(s.Kit, m.fill(s, &b)), width, height)
 }
 
 // fill labels the box and returns its content. Only what follows the risks scrolls, if there is room for that.
-func (m *DialogMode) fill(s *console.Console, b *box.Box) []string {
+func (m *DialogMode) fill(s *console.Console, b *draw.Box) []string {
 	const leastToScroll = 3
 	e := &s.Env
 	m.staleFor, m.cramped = s.StaleFor(), false
@@ -60,7 +59,7 @@ func (m *DialogMode) fill(s *console.Console, b *box.Box) []string {
 	return slices.Concat(head, risks, text, question)
 }
 
-func (m *DialogMode) label(e *console.Env, b *box.Box) {
+func (m *DialogMode) label(e *console.Env, b *draw.Box) {
 	b.Word, b.Style, b.Detail, b.NoteStyle = "Confirm", e.St.Title, placeOf(m.under), e.St.Crit
 	switch {
 	case m.pending != "":
@@ -207,7 +206,7 @@ func (m *DialogMode) question(s *console.Console, width int) []string {
 	case why != "":
 		m.askWaiver(&s.Env, p.Banner(s.St.Alarm, "REFUSED: "+s.RedactPlan(why)))
 	case m.level <= actions.LevelYes:
-		p.Banner(s.St.Alert, box.YesOrNo("Run this?", "runs it"))
+		p.Banner(s.St.Alert, draw.YesOrNo("Run this?", "runs it"))
 	default:
 		m.askWord(&s.Env, p, m.word, "run this", "run")
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/internal/copies"
 )
 
 // ThreadSelector is a pane or a mode in which threads can be selected: the row under the
@@ -310,7 +309,7 @@ func (k *killProposal) About(e *console.Env) (lines []string) {
 		text := e.User(same[0].User) + ": " + cmp.Or(e.Query(same[0].Query), "idle")
 		if len(same) > 1 {
 			shape := formText(e, sqltext.Normalise(same[0].Query), oneLine)
-			text = copies.Times(e, len(same)) + " " + e.User(same[0].User) + ": " + cmp.Or(shape, "idle")
+			text = Times(e, len(same)) + " " + e.User(same[0].User) + ": " + cmp.Or(shape, "idle")
 		}
 		lines = append(lines, text)
 	}

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // persistText returns the lines that make settings persistent, ready to paste.
@@ -41,5 +41,5 @@ func CopyPersistLines(s *console.Console, all []variables.ConfigLines) tea.Cmd {
 		s.Notify("y: there is nothing to copy")
 		return nil
 	}
-	return clipboard.Copy(s, "the lines for the option file, Hiera and Ansible", persistText(all))
+	return console.CopyText(s, "the lines for the option file, Hiera and Ansible", persistText(all))
 }

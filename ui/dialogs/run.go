@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // RunMode shows the progress of a run, step by step, and its result.
@@ -102,7 +101,7 @@ func (m *RunMode) undo(s *console.Console) {
 func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	const leastHeight = 22
 	e, r := &s.Env, m.Run
-	b := box.In(width, min(height, max(leastHeight, height*3/5))) // a long output leaves the graphs in view
+	b := draw.BoxIn(width, min(height, max(leastHeight, height*3/5))) // a long output leaves the graphs in view
 	b.Word, b.Detail, b.Style = "Running", r.Tally(), e.St.Notice
 	b.Note, b.NoteStyle = draw.Duration(s.Now().Sub(r.Began)), e.St.Dim
 	if r.Over {

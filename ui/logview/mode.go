@@ -10,7 +10,6 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // Key returns the key that opens the log. selected returns the ID of a node, and the time of interest or zero.
@@ -280,5 +279,5 @@ func (m *mode) copyLines(s *console.Console, chosen []int) tea.Cmd {
 		s.Notify("no line to copy")
 		return nil
 	}
-	return clipboard.Copy(s, humanize.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
+	return console.CopyText(s, humanize.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // balancerColumns returns the node table's columns about the balancers, which are hidden if there are none.

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/bands"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // loadChart is the graph of the active sessions of all nodes.
@@ -42,7 +42,7 @@ func loadLines(e *console.Env, width, rows int) []string {
 	for i, total := range c.totals {
 		c.loads = append(c.loads, threads.Load{max(total.V-locks[i].V-galera[i].V, 0), locks[i].V, galera[i].V})
 	}
-	c.top = closeTop(draw.Peak(c.totals, max(c.cores, bands.LeastTop)))
+	c.top = closeTop(draw.Peak(c.totals, max(c.cores, topology.LeastTop)))
 	lines := append(make([]string, 0, rows+1), c.title(width))
 	for row := range rows {
 		lines = append(lines, c.line(row, width))
@@ -86,7 +86,7 @@ func (c *loadChart) title(width int) string {
 		if !all.Known || (threads.LoadKind(kind) == threads.WaitsForGalera && e.Snap.PlainOnly()) {
 			break
 		}
-		glyph, st := bands.Look(e.Kit, threads.LoadKind(kind))
+		glyph, st := topology.BandLook(e.Kit, threads.LoadKind(kind))
 		l.Put(st, glyph).Put(e.St.Text, fmt.Sprintf(" %s %-3s ", names[kind], draw.Short(count)))
 	}
 	return l.Fill(e.St.Border, e.G.Rule, l.Left()).String()
@@ -98,8 +98,8 @@ func (c *loadChart) line(row, width int) string {
 	atCores := c.cores > 0 && cell == min(int(c.cores/size), c.rows-1)
 	bar := draw.Graph(e.G, c.totals, c.top, row, c.rows)
 	look := func(i int) (string, draw.Style) {
-		kind, full := bands.At(c.loads[i], cell, size)
-		glyph, st := bands.Look(e.Kit, kind)
+		kind, full := topology.BandAt(c.loads[i], cell, size)
+		glyph, st := topology.BandLook(e.Kit, kind)
 		switch {
 		case bar(i) == " " && atCores:
 			return "-", e.St.Border

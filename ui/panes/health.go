@@ -16,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -158,7 +157,7 @@ func (p *health) Keys() []console.Action {
 }
 
 func (p *health) copy(s *console.Console) tea.Cmd {
-	return clipboard.Copy(s, "the statement (read its cost before you run it)", p.List.Current().SQL)
+	return console.CopyText(s, "the statement (read its cost before you run it)", p.List.Current().SQL)
 }
 
 // View draws the list, below it the selected finding in full, and then what else fits.

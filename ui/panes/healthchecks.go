@@ -9,7 +9,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // checkedMsg is the result of a check.
@@ -49,10 +48,10 @@ func (m *checkQuestion) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 func (m *checkQuestion) Body(s *console.Console, width, height int) []string {
-	q := box.Question{
+	q := draw.Question{
 		Word: "Confirm", Title: "Check " + m.check.Word, Risk: m.check.Cost,
 		Effects: []string{"The check changes nothing, and runs in the background. In Health, " + m.check.Key + " stops it."},
-		Prompt:  box.YesOrNo("Run this?", "runs it"), Early: m.Early,
+		Prompt:  draw.YesOrNo("Run this?", "runs it"), Early: m.Early,
 	}
 	return q.Over(s.Kit, s.ViewPane(width, height), width, height)
 }

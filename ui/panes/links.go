@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/model/gtid"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // linkAgeText formats how far a link is behind its own source.

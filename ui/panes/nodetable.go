@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // nodeRow is a node and how it compares with the others.

@@ -13,7 +13,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/request"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -158,7 +157,7 @@ func (v *statusView) pin(*console.Console) tea.Cmd {
 	}
 	v.pins.Columns[name] = !v.pins.Columns[name]
 	v.Refresh()
-	return func() tea.Msg { return request.SavePrefs{} }
+	return func() tea.Msg { return console.SavePrefs{} }
 }
 
 func (v *statusView) Back() bool { return v.leave(v.Filtered() != nil) }

@@ -13,7 +13,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/statements"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -25,7 +24,7 @@ type Overview struct {
 	queries *table.Table[statements.BusyRow]
 	groups  *table.Table[load]
 	busy    statements.Busy
-	copies  *copies.Folder[statements.BusyRow]
+	copies  *dialogs.Folder[statements.BusyRow]
 	loads   loads
 	rough   bool // the counts of the groups are estimates
 	spare   spare
@@ -52,7 +51,7 @@ func NewOverview(e *console.Env) *Overview {
 	o.groups = newShortTable(e, func() bool { return o.rough })
 	o.groups.Hide = func(*load) bool { return o.queries.Filter != nil } // a filter lists threads one by one
 	thread := func(b *statements.BusyRow) *threads.Thread { return &b.Thread }
-	o.copies = copies.Attach(e, o.queries, thread, statements.DigestText)
+	o.copies = dialogs.AttachFolder(e, o.queries, thread, statements.DigestText)
 	// Other rows are only counted, unless selected or filtered for.
 	o.queries.Hide = func(b *statements.BusyRow) bool {
 		return o.copies.Hides(b) || (!o.lists(b) && !o.queries.IsSelected(b))

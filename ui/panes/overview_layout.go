@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/internal/topology"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // Heights, in lines.

@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
-	"github.com/galeratop/galeratop/ui/internal/topology"
 	"github.com/galeratop/galeratop/ui/table"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // topologyLines draws the topology in at most maxHeight lines.

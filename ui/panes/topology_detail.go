@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/topology"
+	"github.com/galeratop/galeratop/ui/topology"
 )
 
 // nodeCharts are the graphs of the node that is selected in the topology.

@@ -15,8 +15,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // interaction is the prompt and the keys that the current step offers.
@@ -129,7 +127,7 @@ func forQuestion(s *console.Console, _ *Walkthrough, m *steps.Move) interaction 
 func forPositions(q *steps.Question) interaction {
 	if slices.Contains(q.Answers, "y") {
 		run := func(w *Walkthrough, s *console.Console) tea.Cmd { return w.readHosts(s, q, "recovering positions") }
-		t := interaction{prompt: box.YesOrNo("Run this?", "runs it"), hints: hint("y", "run"), keys: onKey("y", run)}
+		t := interaction{prompt: draw.YesOrNo("Run this?", "runs it"), hints: hint("y", "run"), keys: onKey("y", run)}
 		t.keys["n"] = (*Walkthrough).Leave
 		return t
 	}
@@ -245,7 +243,7 @@ func (w *Walkthrough) showRun(s *console.Console) tea.Cmd {
 func (w *Walkthrough) copy(s *console.Console) tea.Cmd {
 	all := w.shown().ByHand
 	c := all[w.marked%len(all)]
-	return clipboard.Copy(s, "the command for "+c.Node, c.Line)
+	return console.CopyText(s, "the command for "+c.Node, c.Line)
 }
 
 func (w *Walkthrough) nextCommand(*console.Console) tea.Cmd { return w.mark(1) }

@@ -13,12 +13,11 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/box"
 )
 
 // Body draws the question between the steps that are done and those to come. Its reasons follow, and only they scroll.
 func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
-	b := box.In(width, height-1)
+	b := draw.BoxIn(width, height-1)
 	b.Word, b.Style = capital(w.Place()), borderStyle(&s.Env, w.shown())
 	if m := w.shown(); b.Word == "" && m != nil && m.Kind == steps.Ask {
 		b.Word = "Question"

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // detail is the detail view of one thread. It follows the thread across statements and keeps the last known state once
@@ -188,7 +187,7 @@ func (d *detail) copy(s *console.Console) tea.Cmd {
 	if s.Privacy {
 		what += ", literals hidden"
 	}
-	return clipboard.Copy(s, what, text)
+	return console.CopyText(s, what, text)
 }
 
 func (d *detail) Footer(s *console.Console, l *draw.Line) {

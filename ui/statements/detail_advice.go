@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/request"
 )
 
 // consultation is a request for advice and its result. It follows the plan, which thus waits for no other node.
@@ -114,7 +113,7 @@ func (d *detail) addIndex(s *console.Console) tea.Cmd {
 	if found.Forced != nil {
 		o.Hint = model.Printable(found.HintText(), 1000)
 	}
-	return func() tea.Msg { return request.AddIndex{Order: o} }
+	return func() tea.Msg { return console.AddIndex{Order: o} }
 }
 
 // shownPlan returns the plan of the statement or, if the server refused that, the one that the advice rests on.

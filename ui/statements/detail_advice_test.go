@@ -7,7 +7,6 @@ import (
 	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/internal/request"
 )
 
 func TestOnlyAnAdvisedIndexIsRequestedAndOnlyWhereChangesAreAllowed(t *testing.T) {
@@ -21,7 +20,7 @@ func TestOnlyAnAdvisedIndexIsRequestedAndOnlyWhereChangesAreAllowed(t *testing.T
 		for j, c := range []*consultation{cure, nil, {}, {found: &indexadvice.Advice{}}} {
 			d := &detail{advice: c}
 			cmd, allowed := d.addIndex(s), s == live && c == cure
-			named := allowed && cmd().(request.AddIndex).Order.Before.Example.DB == "shop"
+			named := allowed && cmd().(console.AddIndex).Order.Before.Example.DB == "shop"
 			if (cmd != nil) != allowed || (d.notice == "") != allowed || named != allowed {
 				t.Errorf("console %d, advice %d: %q", i, j, d.notice)
 			}

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -95,7 +95,7 @@ func (p *Locks) queuesOf(b *threads.Branch) (of []lockID, length map[lockID]int)
 		}
 	}
 	for i := range of {
-		if len(b.Behind[i].Behind) == 0 && (of[i].same == "" || length[of[i]] < copies.Least) {
+		if len(b.Behind[i].Behind) == 0 && (of[i].same == "" || length[of[i]] < dialogs.LeastCopies) {
 			of[i].same = ""
 			length[of[i]]++
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -51,7 +51,7 @@ func (r *lockRow) branches(e *console.Env) string {
 	lines := treeLines(e.G, r.lasts)
 	switch {
 	case r.alike:
-		return lines + copies.Times(e, len(r.queue))
+		return lines + dialogs.Times(e, len(r.queue))
 	case r.queue != nil:
 		return lines + strconv.Itoa(len(r.queue)) + " more"
 	case r.pauses():

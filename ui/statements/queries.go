@@ -10,7 +10,6 @@ import (
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
-	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -22,7 +21,7 @@ type Queries struct {
 	Groups  *table.Table[group] // nil: not grouped
 	by      int                 // index into Groupings
 	grouper grouper
-	copies  *copies.Folder[threads.Thread]
+	copies  *dialogs.Folder[threads.Thread]
 	// openGroup is the key of the group whose threads are listed; nil lists all.
 	openGroup *string
 	// only limits the list to a group of Top queries, with its idle clients; nil lists all.
@@ -52,7 +51,7 @@ func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e), colleagues: map[login]bool{}}
 	q.List.Columns = threadColumns(e, q.List.Ancestry, func() bool { return q.ShowIdle })
 	q.lens = threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
-	q.copies = copies.Attach(e, q.List, func(t *threads.Thread) *threads.Thread { return t }, DigestText)
+	q.copies = dialogs.AttachFolder(e, q.List, func(t *threads.Thread) *threads.Thread { return t }, DigestText)
 	q.List.Hide = func(t *threads.Thread) bool { return q.copies.Hides(t) || q.hides(t) }
 	q.List.Default, q.List.Foldable = q.first, q.foldRank
 	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return matchThread(e, f, t, &q.lens) }

@@ -13,10 +13,10 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // drillDeed is what is done in a round. Nobody types the words that override a refusal.

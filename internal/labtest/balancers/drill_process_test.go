@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // A procedure of the drill runs in a process of its own, so that it can be killed. Its commands on hosts are run by the drill,

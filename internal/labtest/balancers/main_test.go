@@ -5,8 +5,8 @@ import (
 	"os"
 	"testing"
 
-	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 var must = program.Must

@@ -10,15 +10,15 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/serving/serve"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
+	"github.com/galeratop/galeratop/ui/serve"
 )
 
 // startServedFront starts two HAProxy as docs/balancers.md has them, each with a serve of its own.

@@ -13,12 +13,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/collector/report"
-	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // consoleReadsAll asks for what the console's panes show, and fails if the page's account is refused any of it.

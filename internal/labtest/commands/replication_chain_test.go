@@ -14,10 +14,10 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // chainLab is a member, its replica, and the replica of that. Its accounts are mon, with the least privileges, and lab.

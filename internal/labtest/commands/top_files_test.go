@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/slowlog"
-	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/top"
 )
 
 const night = 1773284400 // 2026-03-12 03:00 UTC
@@ -47,15 +47,15 @@ func TestASlowLogIsCutToAPeriodAndCompared(t *testing.T) {
 			entry(-60, 90, "SELECT c FROM t") + entry(100, 5, "select a from t where id = 'Alice'") +
 			entry(200, 9, "SELECT b FROM t") + entry(600, 2, "CREATE USER bob IDENTIFIED BY 'hunter2'")
 	})
-	top := func(args ...string) []*ranking.Statement {
-		return program.JSON[ranking.Ranking](t, append([]string{"top", "--zone=UTC", file}, args...)...).Statements
+	ranked := func(args ...string) []*top.Statement {
+		return program.JSON[top.Ranking](t, append([]string{"top", "--zone=UTC", file}, args...)...).Statements
 	}
-	if got := top("--since=03:00", "--until=03:01"); len(got) != 1 || got[0].Seconds != 90 {
+	if got := ranked("--since=03:00", "--until=03:01"); len(got) != 1 || got[0].Seconds != 90 {
 		t.Errorf("what still ran at 03:00: %v", got)
 	}
-	got := top("--compare=03:00")
-	changed := func(s *ranking.Statement, want ranking.Change) bool { return s.Change == want }
-	if !slices.EqualFunc(got, []ranking.Change{ranking.Slower, ranking.New, ""}, changed) {
+	got := ranked("--compare=03:00")
+	changed := func(s *top.Statement, want top.Change) bool { return s.Change == want }
+	if !slices.EqualFunc(got, []top.Change{top.Slower, top.New, ""}, changed) {
 		t.Errorf("%v", got)
 	}
 	for _, format := range []string{"text", "md", "json"} {
@@ -77,7 +77,7 @@ func TestASlowLogIsCutToAPeriodAndCompared(t *testing.T) {
 
 func TestALateStatementIsFoundAmongMoreThanFitInMemory(t *testing.T) {
 	const many = 30_000
-	var sum ranking.Entries
+	var sum top.Entries
 	for i := range many {
 		sum.Add("db1", &slowlog.Entry{Took: time.Millisecond, Text: fmt.Appendf(nil, "SELECT a%d FROM t", i)})
 	}
@@ -107,19 +107,19 @@ func TestChangesInASparseLog(t *testing.T) {
 	frame := entry(-10*hour, 0.001, "DO 1") + entry(hour, 0.001, "DO 1")
 	for name, c := range map[string]struct {
 		log  string
-		want ranking.Change
+		want top.Change
 	}{
-		"surge":      {entry(-hour, 2, query) + series(0, 15, 200, 2), ranking.Busier},
+		"surge":      {entry(-hour, 2, query) + series(0, 15, 200, 2), top.Busier},
 		"hourly":     {series(-9*hour-1800, hour, 11, 12), ""},
 		"not yet":    {series(-9*hour, 3*hour, 3, 12), ""},
-		"gone":       {series(-hour, 15, 200, 2), ranking.Gone},
-		"faster":     {entry(-hour, 9, query) + entry(60, 2, query), ranking.Faster},
-		"quieter":    {series(-hour, 15, 200, 2) + entry(60, 2, query), ranking.Quieter},
+		"gone":       {series(-hour, 15, 200, 2), top.Gone},
+		"faster":     {entry(-hour, 9, query) + entry(60, 2, query), top.Faster},
+		"quieter":    {series(-hour, 15, 200, 2) + entry(60, 2, query), top.Quieter},
 		"next table": {entry(-hour, 2, query+"_1") + entry(60, 2, query+"_2"), ""},
 	} {
-		var got ranking.Change
+		var got top.Change
 		file := program.File(t, "slow.log", frame+c.log)
-		for _, s := range program.JSON[ranking.Ranking](t, "top", "--compare=2026-03-12T03:00Z", file).Statements {
+		for _, s := range program.JSON[top.Ranking](t, "top", "--compare=2026-03-12T03:00Z", file).Statements {
 			if strings.HasPrefix(s.Text, "select") {
 				got = s.Change
 			}
@@ -131,7 +131,7 @@ func TestChangesInASparseLog(t *testing.T) {
 }
 
 func TestNumberedTablesAreOneStatement(t *testing.T) {
-	var sum ranking.Entries
+	var sum top.Entries
 	add := func(took time.Duration, text string, args ...any) {
 		sum.Add("db1", &slowlog.Entry{Took: took, Text: fmt.Appendf(nil, text, args...)})
 	}
@@ -175,7 +175,7 @@ func BenchmarkAgainstPtQueryDigest(b *testing.B) {
 	b.SetBytes(size)
 	for b.Loop() {
 		var calls int64
-		for _, s := range program.JSON[ranking.Ranking](b, "top", "--limit=0", file).Statements {
+		for _, s := range program.JSON[top.Ranking](b, "top", "--limit=0", file).Statements {
 			calls += s.Calls.V
 		}
 		if !bytes.Contains(out, fmt.Appendf(nil, `"query_count":%d`, calls)) {

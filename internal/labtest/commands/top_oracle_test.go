@@ -16,10 +16,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/top"
 )
 
 const tenants, clients, columns = 300, 4, 60
@@ -122,8 +122,8 @@ func logged(t *testing.T, n *cluster.Node, c client, from, to time.Time) (calls,
 	return calls, seconds
 }
 
-func rowsOf(r *ranking.Ranking, c client) []*ranking.Statement {
-	return slices.DeleteFunc(slices.Clone(r.Statements), func(s *ranking.Statement) bool {
+func rowsOf(r *top.Ranking, c client) []*top.Statement {
+	return slices.DeleteFunc(slices.Clone(r.Statements), func(s *top.Statement) bool {
 		return !strings.Contains(s.Text, c.tag)
 	})
 }
@@ -142,11 +142,11 @@ func play(t *testing.T, n *cluster.Node, seed uint64) bool {
 			}
 		})
 	}
-	live := program.JSON[*ranking.Ranking](t, "top", "--no-defaults", "-umon", "-pmon", "--for=20s", n.Address)
+	live := program.JSON[*top.Ranking](t, "top", "--no-defaults", "-umon", "-pmon", "--for=20s", n.Address)
 	stop()
 	running.Wait()
 	program.Must(t, n.Exec(t.Context(), "SET GLOBAL slow_query_log = OFF"))
-	fromFile := program.JSON[*ranking.Ranking](t, "top", "--limit=0", file)
+	fromFile := program.JSON[*top.Ranking](t, "top", "--limit=0", file)
 	for _, c := range all {
 		calls, seconds := logged(t, n, c, live.From, live.To)
 		for _, s := range rowsOf(live, c) {
@@ -163,7 +163,7 @@ func play(t *testing.T, n *cluster.Node, seed uint64) bool {
 	return len(live.Statements) > 0 && strings.Contains(live.Statements[0].Text, all[0].tag)
 }
 
-func checkFigures(t *testing.T, s *ranking.Statement, calls, seconds float64, span time.Duration) {
+func checkFigures(t *testing.T, s *top.Statement, calls, seconds float64, span time.Duration) {
 	check := func(what string, shown, truth float64) {
 		if shown > 1.1*truth || (shown < 0.9*truth && !s.AtLeast) {
 			testkit.Harm(t, "want %.2f %s within a tenth, got %.2f", truth, what, shown)
@@ -210,10 +210,10 @@ func TestTopReadsRotatedLogsOnTheHost(t *testing.T) {
 	text := "[clusters.lab]\nseeds = ['" + n.Address + "']\nhost_command = []\n"
 	program.Must(t, os.WriteFile(config, []byte(text), 0o600))
 	line := []string{"top", "--no-defaults", "-umon", "-pmon", "--since=1m", "--config", config, "lab"}
-	r := program.JSON[ranking.Ranking](t, line...)
+	r := program.JSON[top.Ranking](t, line...)
 	_, printed, _ := strings.Cut(r.Notes[len(r.Notes)-1], ": ")
 	program.Must(t, n.Exec(t.Context(), printed))
-	if after := program.JSON[ranking.Ranking](t, line...); len(after.Notes) >= len(r.Notes) {
+	if after := program.JSON[top.Ranking](t, line...); len(after.Notes) >= len(r.Notes) {
 		t.Errorf("the log is still off: %q", after.Notes)
 	}
 	if r.Distinct == 0 || r.Statements[0].Calls.V != 2 || r.Statements[0].Nodes[n.Name] < 0.5 {
@@ -226,7 +226,7 @@ func TestTopReadsTheTableAndKnowsItsRateLimit(t *testing.T) {
 	program.Must(t, n.Exec(t.Context(), "GRANT SELECT ON mysql.slow_log TO mon"))
 	program.Must(t, n.Exec(t.Context(), "SET GLOBAL log_output = 'TABLE', slow_query_log = ON",
 		"SET slow_query_log = ON, long_query_time = 0.1", "DO SLEEP(0.2)", "SET GLOBAL log_slow_rate_limit = 20"))
-	r := program.JSON[ranking.Ranking](t, "top", "--no-defaults", "-umon", "-pmon", "--since=1m", n.Address)
+	r := program.JSON[top.Ranking](t, "top", "--no-defaults", "-umon", "-pmon", "--since=1m", n.Address)
 	if r.Distinct != 1 || r.Statements[0].Seconds < 0.2 || !r.Statements[0].AtLeast {
 		t.Errorf("%+v", r)
 	}

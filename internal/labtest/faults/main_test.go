@@ -3,8 +3,8 @@ package faults
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 var must = program.Must

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
 // No operator runs here: the test writes its status, and a real API server takes the commands.

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli/walkthrough"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // guided is someone at a cluster under Pacemaker who types what galeratop prints.

@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // kubeTest is a cluster in Kubernetes, and the snapshots that a console of it would get.

@@ -14,12 +14,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/collector/host"
-	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // coldManagers returns the managers of all three nodes, as a collector that starts now sees them.

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
+	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
 // podIncident is what a round does.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
 // holdBack keeps a node from applying for a while, as a backup does, so that it is

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // serviceByFiles returns hosts whose commands are real processes, so that they can be locked. A start asks the test

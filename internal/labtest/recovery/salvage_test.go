@@ -16,11 +16,11 @@ import (
 	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // splitBrain is one round. db3 is the side that loses.

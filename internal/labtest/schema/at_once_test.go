@@ -14,10 +14,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // keepOrdering has clients write twice around a slow read, for which they took their snapshot earlier. After an error

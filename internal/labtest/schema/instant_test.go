@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 func TestAnInstantChangeDoesNotRelyOnTheDefaultsOfItsSession(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // managedRun is what configuration management does to a node: it renders the option file,

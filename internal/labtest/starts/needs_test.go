@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/preflight"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // needsTest is a cluster of two with TLS in the group. The vote of db1 outweighs that of a db2 that aborts.

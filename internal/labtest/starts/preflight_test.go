@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/preflight"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
 )
 
 // preflightTest asks preflight about a node of the lab, and then starts that node for real.

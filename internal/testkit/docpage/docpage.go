@@ -9,7 +9,7 @@ import (
 )
 
 // Command rewrites all generated parts.
-const Command = "go test ./docs ./actions ./cli ./ui ./internal/serving/exporter -run Reference -update"
+const Command = "go test ./docs ./actions ./ui/cli ./ui ./ui/serve/exporter -run Reference -update"
 
 // Keep fails the test unless the named part of the page is text. With update, it writes the part instead.
 func Keep(t testing.TB, path, name, text string, update bool) {

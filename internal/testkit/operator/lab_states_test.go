@@ -14,8 +14,8 @@ import (
 	"github.com/creack/pty"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
 // The enumeration is only as good as the simulator. So some of its histories are played on real hosts too.

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 // Command runs a command line without a terminal, in a temporary home directory.

@@ -1,0 +1,164 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/bundle"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+const bundleHelp = `bundle writes one archive for the post-mortem: a timeline in Markdown, a recording, the findings and settings, the
+error logs of hosts that can be read, and what was done from this machine.
+
+The recording is a file of galeratop record, if you name one here or in the configuration; otherwise galeratop watches
+the cluster for some seconds.
+Literals in statements are masked, and users and clients get pseudonyms, unless you pass --plain.`
+
+type bundleOptions struct {
+	output, recording string
+	since, until      timeFlag
+	plain             bool
+}
+
+func (a *app) bundle() *cobra.Command {
+	var f config.Flags
+	var o bundleOptions
+	c := &cobra.Command{
+		Use:   "bundle [flags] [HOST[:PORT]... | CLUSTER]",
+		Short: "Pack a timeline, logs and settings for the post-mortem",
+		Long:  bundleHelp,
+		Example: "galeratop bundle shop-prod\n" +
+			"galeratop bundle --recording shop.gtr --since 03:10 --until 04:00 shop-prod",
+		Args: cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		return a.runBundle(ctx, f, o)
+	})
+	connectFlags(c.Flags(), &f)
+	c.Flags().StringVarP(&o.output, "output", "o", "", "the new file (default: galeratop-CLUSTER-TIME.tar.gz)")
+	c.Flags().StringVar(&o.recording, "recording", "", "a file of galeratop record, which may still be growing")
+	_ = o.since.Set("1h")
+	c.Flags().Var(&o.since, "since", sinceHelp)
+	c.Flags().Var(&o.until, "until", "with --recording: end at this time (default: its end)")
+	releasedAs(c.Flags(), "since", "from")
+	releasedAs(c.Flags(), "until", "to")
+	c.Flags().BoolVar(&o.plain, "plain", false, "do not mask literals, users and clients")
+	return c
+}
+
+func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) error {
+	if o.until.text != "" && o.recording == "" {
+		return usage("--until or --to needs --recording: without one the bundle ends now")
+	}
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return err
+	}
+	audit, err := a.state().auditPath()
+	if err != nil {
+		return err
+	}
+	hosts := hostsOf(t)
+	s := bundle.Source{Cluster: t.Cluster, Hosts: &hosts, Audit: &actions.Audit{Path: audit, ReadOnly: true}, Plain: o.plain}
+	collect := a.bundleFromCluster
+	if o.recording != "" {
+		collect = a.bundleFromRecording
+	}
+	end, err := collect(ctx, t, &o, &s)
+	if err != nil {
+		return err
+	}
+	defer end()
+	path := cmp.Or(o.output, bundle.Name(cmp.Or(s.Cluster, "cluster"), time.Now()))
+	made, err := bundle.Write(ctx, path, s)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(a.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime), made.To.Local().Format(time.TimeOnly), humanize.Count(made.Snapshots, "snapshot"))
+	for _, what := range made.Missing {
+		a.warn("missing: " + model.Printable(what, 500))
+	}
+	return err
+}
+
+// bundleFromRecording fills s from the file given with --recording.
+func (a *app) bundleFromRecording(_ context.Context, _ *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+	r, err := record.Open(o.recording)
+	if err != nil {
+		return nil, err
+	}
+	_, last := r.Span()
+	to := cmp.Or(o.until.In(time.Local, last), last)
+	from := o.since.In(time.Local, to)
+	s.Since = from
+	skipped := func(err error) { a.warn(o.recording + ": " + model.Printable(err.Error(), 500)) }
+	if r.Damage != nil {
+		skipped(r.Damage)
+	}
+	s.Past = r.Between(from, to, skipped)
+	return r.Close, nil
+}
+
+// watchFor is how long a cluster is watched for a bundle without a recording.
+const watchFor = 10 * time.Second
+
+// bundleFromCluster fills s from the configured recording, if any, followed by a few seconds of live snapshots.
+func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+	now := time.Now()
+	from := o.since.In(time.Local, now)
+	col := a.session(t, hostsOf(t), readsAll).Collector
+	col.Demand(model.SubjectVariables | model.SubjectSettings | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectReplication)
+	first, stop, err := start(ctx, col, t, true)
+	if err != nil {
+		return nil, err
+	}
+	s.Cluster, s.Since = clusterName(t, first), from
+	past, notice := recordedSnapshots(t, from, now)
+	if notice != "" {
+		a.warn(notice)
+	}
+	s.Past = func(yield func(*model.Snapshot) bool) {
+		if past != nil {
+			for snap := range past(ctx) {
+				if !yield(snap) {
+					return
+				}
+			}
+		}
+		a.sampleUntilSettled(ctx, col.Snapshots(), first)(yield)
+	}
+	return stop, nil
+}
+
+// sampleUntilSettled yields snapshots for watchFor, and longer while findings are still unconfirmed.
+func (a *app) sampleUntilSettled(ctx context.Context, feed <-chan *model.Snapshot, first *model.Snapshot) iter.Seq[*model.Snapshot] {
+	return func(yield func(*model.Snapshot) bool) {
+		line := a.progress()
+		defer line.clear()
+		look, event := new(collector.Settling), uint64(0)
+		for s := first; s != nil; {
+			settled := look.Done(s) || s.At.Sub(first.At) > collector.SettleLimit
+			now, last := bundle.WithEventsAfter(s, event)
+			if event = last; !yield(now) || settled && s.At.Sub(first.At) >= watchFor {
+				return
+			}
+			line.show(fmt.Sprintf("watching for %v", watchFor))
+			select {
+			case s = <-feed:
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/collector/doctor"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+const doctorHelp = `doctor says what works and what is missing: login, TLS, privileges, plugins, performance_schema, host access and
+sudoers. It prints one block of statements to paste for each purpose: to watch, to kill, to operate, to report. Nodes are
+named, in brackets, only where they differ. It changes nothing.
+
+It exits 0 if watching lacks nothing, 1 if something is missing, 3 if something could not be examined.`
+
+// examined is the result of doctor.
+type examined struct {
+	Nodes     []doctor.Node `json:"nodes"`
+	Balancers []doctor.Node `json:"balancers,omitempty"`
+}
+
+func (e examined) all() []doctor.Node { return slices.Concat(e.Nodes, e.Balancers) }
+
+var doctorFormats = map[string]func(io.Writer, examined) error{
+	"text": func(w io.Writer, e examined) error { return doctor.WriteText(w, e.Nodes, e.Balancers, proseWidth(w)) },
+	"json": func(w io.Writer, e examined) error { return json.NewEncoder(w).Encode(e) },
+}
+
+func (a *app) doctor() *cobra.Command {
+	var f config.Flags
+	var format, installOn string
+	c := &cobra.Command{
+		Use:     "doctor [flags] [HOST[:PORT]... | CLUSTER]",
+		Short:   "Say what galeratop lacks on each node, and how to add it",
+		Long:    doctorHelp,
+		Example: "galeratop doctor shop-prod\ngaleratop doctor -u galeratop -p db1.shop",
+		Args:    cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if installOn != "" {
+			return a.printInstaller(ctx, f, installOn)
+		}
+		nodes, err := a.runDoctor(ctx, f, format)
+		switch {
+		case err != nil:
+			return &exitError{exitUnknown, err}
+		case doctor.Count(nodes, doctor.Unknown) > 0:
+			return &exitError{exitUnknown, errSilent}
+		case doctor.Count(nodes, doctor.Missing) > 0:
+			return &exitError{exitFailed, errSilent}
+		}
+		return nil
+	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
+	connectFlags(c.Flags(), &f)
+	formatFlag(c, &format, "text", "text", "json")
+	c.Flags().StringVar(&installOn, "sudoers", "", "print a script that sets up sudo, of any version, on this `node`")
+	return c
+}
+
+func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]doctor.Node, error) {
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	s := a.discover(ctx, t)
+	// A refused login is a result. A host that does not exist is a mistake, which may have a better explanation.
+	if s == nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !unresolved(n) }) {
+		if err := startupError(s, t, true); err != nil {
+			return nil, err
+		}
+	}
+	verifying := t.SSLMode == config.SSLVerifyCA || t.SSLMode == config.SSLVerifyIdentity
+	d := doctor.Doctor{
+		Driver: t.Driver, Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp,
+		Verifying: verifying, OverSSH: t.Site != nil,
+	}
+	result := examined{d.Examine(ctx, s), doctor.Balancers(s)}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return result.all(), doctorFormats[format](a.out, result)
+}
+
+// printInstaller prints the script that gives galeratop's account its commands on a node's host.
+func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) error {
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return err
+	}
+	all := cmp.Or(a.discover(ctx, t), &model.Snapshot{}).Nodes
+	found := model.NodesWhere(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
+	if len(found) != 1 {
+		return usage("--sudoers %s: name one of the nodes: %s", name, humanize.Or(model.Names(all)))
+	}
+	d := doctor.Doctor{Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp}
+	script, err := d.Installer(ctx, found[0])
+	if err != nil {
+		return noAnswer("%s: %w", name, err)
+	}
+	_, err = io.WriteString(a.out, script)
+	return err
+}
+
+// discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
+func (a *app) discover(ctx context.Context, t *config.Target) *model.Snapshot {
+	t.Refresh = 500 * time.Millisecond
+	col := a.session(t, hostsOf(t), readsAll).Collector
+	ctx, cancel := context.WithCancel(ctx)
+	var running safe.Workers
+	running.Go(func() { col.Run(ctx) })
+	defer running.Wait()
+	defer cancel()
+	waiting, enough := context.WithTimeout(ctx, startTimeout)
+	defer enough()
+	s := col.Await(waiting)
+	if s == nil || !slices.ContainsFunc(s.Nodes, (*model.Node).Up) {
+		return s // more attempts with a wrong password could lock the account
+	}
+	return col.Settle(ctx, s)
+}

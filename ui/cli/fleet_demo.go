@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/ui/config"
+	"github.com/galeratop/galeratop/ui/fleet"
+)
+
+const fleetScenario = "fleet"
+
+// demoFleet has the scenario of each cluster.
+var demoFleet = map[string]string{"shop-prod": "split-brain", "shop-staging": "calm", "billing": "flow-control", "search": "runaway"}
+
+func (a *app) watchDemoFleet(ctx context.Context, o demo.Options, look *config.Target) error {
+	names := slices.Sorted(maps.Keys(demoFleet))
+	clusters := make([]*fleet.Cluster, len(names))
+	for i, name := range names {
+		o, t := o, *look
+		o.Scenario, o.Seed = demoFleet[name], uint64(i)
+		t.Cluster, t.Production = name, name == "shop-prod"
+		connect := func(ctx context.Context, _ bool) (*fleet.Source, error) { return a.demoSource(ctx, o, &t, names) }
+		clusters[i] = &fleet.Cluster{Name: name, Connect: connect}
+	}
+	return a.showFleet(ctx, clusters, look, fleetScenario)
+}
+
+func (a *app) demoSource(ctx context.Context, o demo.Options, t *config.Target, names []string) (*fleet.Source, error) {
+	sim, err := demo.Start(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	col, setup, stop, err := a.collectDemo(ctx, o.Scenario, sim, t)
+	if err != nil {
+		_ = sim.Close()
+		return nil, err
+	}
+	return &fleet.Source{
+		Feed: col, Refresh: t.Refresh, Judge: listed(t, nil), Stop: func() { stop(); _ = sim.Close() },
+		Console: func(ctx context.Context, v *fleet.Visit) error {
+			setup.fleet, setup.visit = names, v
+			return a.console(ctx, v.Feed, *setup)
+		},
+	}, nil
+}

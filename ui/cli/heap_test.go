@@ -1,0 +1,46 @@
+package cli
+
+import (
+	"runtime"
+	"runtime/metrics"
+	"testing"
+	"time"
+)
+
+func TestOnlyWhatIsScannedEarnsRoomForGarbage(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		live, scanned uint64 // MB
+		want          int
+	}{
+		{"nothing yet", 0, 0, 50},
+		{"a modest heap", 20, 4, 50},
+		{"a large cluster", 800, 800, 50},
+		{"stacks count as scanned, not as live", 40, 60, 50},
+		{"half of it is compressed", 120, 60, 25},
+		{"bytes only", 4000, 1, 10},
+	} {
+		if got := percent(c.live<<20, c.scanned<<20); got != c.want {
+			t.Errorf("%s: %d %%, want %d", c.name, got, c.want)
+		}
+	}
+}
+
+func TestThePaceFollowsTheHeap(t *testing.T) {
+	await := func(want uint64) {
+		t.Helper()
+		read := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+		for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(time.Millisecond) {
+			runtime.GC()
+			if metrics.Read(read); read[0].Value.Uint64() == want {
+				return
+			}
+		}
+		t.Fatalf("%d %%, want %d", read[0].Value.Uint64(), want)
+	}
+	PaceHeap()
+	past := make([]byte, 300<<20)
+	await(leastPercent)
+	runtime.KeepAlive(past)
+	await(usualPercent)
+}

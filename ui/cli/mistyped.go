@@ -1,0 +1,94 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+// hostLookup is net.Resolver's LookupHost.
+type hostLookup func(ctx context.Context, host string) ([]string, error)
+
+// suggestCommands makes root refuse a first argument that resembles a command and is neither a cluster nor a host.
+func (a *app) suggestCommands(root *cobra.Command, f *config.Flags, lookup hostLookup) {
+	root.Args = func(c *cobra.Command, args []string) error { return a.mistypedCommand(c, f, args, lookup) }
+	// The flags of the command that was meant are unknown to root.
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
+		if c != root {
+			return err
+		}
+		if mistyped := a.mistypedCommand(c, f, c.Flags().Args(), lookup); mistyped != nil {
+			return mistyped
+		}
+		return err
+	})
+}
+
+func (a *app) mistypedCommand(root *cobra.Command, f *config.Flags, args []string, lookup hostLookup) error {
+	if len(args) == 0 || strings.ContainsAny(args[0], ".:/,@") || f.Password == askPassword+args[0] {
+		return nil
+	}
+	if f.SSH { // ssh has names of its own
+		return nil
+	}
+	word := args[0]
+	names := []string{"version"}
+	for _, c := range root.Commands() {
+		// Two edits turn almost any short host name, such as db1, into a command of three letters.
+		if short := len(c.Name()) <= 3; !c.Hidden && (!short || strings.Trim(word, c.Name()) == "") {
+			names = append(names, c.Name())
+		}
+	}
+	meant := humanize.Nearest(strings.ToLower(word), names)
+	if meant == "" || a.resemblesCluster(word, f.ConfigFile) || !isUnknownHost(root.Context(), word, lookup) {
+		return nil
+	}
+	if meant == "version" {
+		meant = "--version"
+	}
+	return usage("%s is not a command, a cluster or a known host; did you mean galeratop %s?", word, meant)
+}
+
+// resemblesCluster is also true if the configuration cannot be read: that error comes first.
+func (a *app) resemblesCluster(word, configFile string) bool {
+	report, err := config.Check(a.env(), configFile)
+	return err != nil || slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool {
+		return humanize.Nearest(word, []string{c.Name}) != ""
+	})
+}
+
+func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	_, err := lookup(ctx, host)
+	dns, failed := errors.AsType[*net.DNSError](err)
+	return failed && !dns.IsTimeout
+}
+
+// laterCommands were added when clusters could already have their names.
+var laterCommands = []string{"top", "writes", "salvage"}
+
+// yieldToCluster removes a later command if the line, without it, opens a configured cluster of that name.
+func (a *app) yieldToCluster(root *cobra.Command, args []string) {
+	c, _, err := root.Find(args)
+	if err != nil || !slices.Contains(laterCommands, c.Name()) {
+		return
+	}
+	flags := new(app).root().Flags()
+	flags.SetOutput(io.Discard)
+	if flags.Parse(args) != nil {
+		return
+	}
+	file, _ := flags.GetString("config")
+	if a.namesCluster(&config.Flags{Args: flags.Args(), ConfigFile: file}) {
+		root.RemoveCommand(c)
+	}
+}

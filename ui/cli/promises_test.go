@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/recovery"
+	"github.com/galeratop/galeratop/collector/preflight"
+	"github.com/galeratop/galeratop/collector/report"
+	"github.com/galeratop/galeratop/collector/report/check"
+	"github.com/galeratop/galeratop/collector/report/schema"
+	"github.com/galeratop/galeratop/collector/report/servers"
+	"github.com/galeratop/galeratop/collector/timeline"
+	"github.com/galeratop/galeratop/collector/verify"
+	"github.com/galeratop/galeratop/internal/testkit/promise"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/ui/cli/walkthrough"
+)
+
+const promisesDir = "../../testdata/promises/"
+
+func commandsFrom(c *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{c}
+	for _, sub := range c.Commands() {
+		all = append(all, commandsFrom(sub)...)
+	}
+	return all
+}
+
+func TestPromisedCommandsAndFlags(t *testing.T) {
+	var today []string
+	for _, c := range commandsFrom((&app{}).root()) {
+		today = append(today, c.CommandPath())
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			name := c.CommandPath() + " --" + f.Name
+			today = append(today, fmt.Sprintf("%s %s, by default %q, without a value %q", name, f.Value.Type(), f.DefValue, f.NoOptDefVal))
+			if f.Shorthand != "" {
+				today = append(today, name+" is -"+f.Shorthand)
+			}
+		})
+	}
+	for name := range checkFormats {
+		today = append(today, "galeratop check --format="+name)
+	}
+	for name := range changeFormats {
+		today = append(today, "galeratop check --watch --format="+name)
+	}
+	for name := range reportFormats {
+		today = append(today, "galeratop report --format="+name)
+	}
+	for name := range preflightFormats {
+		today = append(today, "galeratop preflight --format="+name)
+	}
+	promise.Keep(t, promisesDir+"commands.txt", today)
+}
+
+func TestPromisedJSONFields(t *testing.T) {
+	promise.Keep(t, promisesDir+"json.txt", slices.Concat(
+		promise.Fields[model.Snapshot]("snapshot", "json"),
+		promise.Fields[model.Event]("event", "json"),
+		promise.Fields[verdictChange]("watch", "json"),
+		promise.Fields[findingEvent]("on_finding", "json"),
+		promise.Fields[report.Report]("report", "json"),
+		promise.Fields[verify.Result]("verify", "json"),
+		promise.Fields[preflight.Verdict]("preflight", "json"),
+		promise.Fields[walkthrough.MoveJSON]("move", "json"),
+		promise.Fields[actions.AuditLine]("audit", "json"),
+		promise.Fields[timeline.Account]("logs", "json"),
+	))
+}
+
+func TestPromisedIDs(t *testing.T) {
+	var today []string
+	for _, r := range diagnosis.Rules() {
+		today = append(today, "rule "+r.ID)
+	}
+	for _, id := range slices.Concat(check.IDs(schema.Checks), check.IDs(servers.Checks), check.IDs(servers.QueryChecks)) {
+		today = append(today, "report "+id)
+	}
+	for _, s := range recovery.Situations {
+		today = append(today, "situation "+s.ID)
+	}
+	promise.Keep(t, promisesDir+"ids.txt", today)
+}
+
+func TestPromisedExitCodes(t *testing.T) {
+	today := []string{
+		fmt.Sprint("ok: ", exitOK), fmt.Sprint("failed: ", exitFailed), fmt.Sprint("usage: ", exitUsage),
+		fmt.Sprint("no answer: ", exitNoAnswer), fmt.Sprint("unknown: ", exitUnknown),
+	}
+	for level, code := range exitCodeOf {
+		today = append(today, fmt.Sprintf("check, report and verify at level %v: %d", level, code))
+	}
+	for kind, code := range recoverCodes {
+		today = append(today, fmt.Sprintf("recover and rolling at a step of kind %v: %d", kind, code))
+	}
+	for _, k := range preflight.Kinds {
+		today = append(today, fmt.Sprintf("preflight with verdict %v: %d", k.Kind, k.Code))
+	}
+	for _, c := range commandsFrom((&app{}).root()) {
+		args := strings.Fields(c.CommandPath() + " --no-such-flag")[1:]
+		code := run(t.Context(), args, streams{strings.NewReader(""), io.Discard, io.Discard})
+		today = append(today, fmt.Sprintf("%s with a wrong flag: %d", c.CommandPath(), code))
+	}
+	promise.Keep(t, promisesDir+"exit-codes.txt", today)
+}

@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+const replayHelp = `replay plays a recording of galeratop record in the console. All panes show what they showed then.
+- and + change the speed, @ goes to any time in it, and everything that was played can be rewound with [ and ].`
+
+func (a *app) replay() *cobra.Command {
+	var f config.Flags
+	var since timeFlag
+	var loop bool
+	c := &cobra.Command{
+		Use:     "replay [flags] FILE",
+		Short:   "Play a recording in the console",
+		Long:    replayHelp,
+		Example: "galeratop replay --since 14:30 shop.gtr",
+		Args:    cobra.ExactArgs(1),
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runReplay(ctx, f, &since, loop) })
+	screenFlags(c.Flags(), &f)
+	c.Flags().Var(&since, "since", sinceHelp)
+	releasedAs(c.Flags(), "since", "from")
+	c.Flags().BoolVar(&loop, "loop", false, "start over at the end")
+	return c
+}
+
+func (a *app) runReplay(ctx context.Context, f config.Flags, since *timeFlag, loop bool) error {
+	if err := a.needTerminal(); err != nil {
+		return err
+	}
+	r, err := record.Open(f.Args[0])
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	first, last := r.Span()
+	start := cmp.Or(since.In(time.Local, last), first)
+	if start.After(last) {
+		return usage("--since %s: the recording ends at %s", since, last.Local().Format(time.DateTime))
+	}
+	notice := fmt.Sprintf("recorded from %s to %s", first.Local().Format(time.DateTime), last.Local().Format(time.DateTime))
+	if r.Damage != nil {
+		notice += "; " + r.Damage.Error()
+	}
+	t, err := a.settings()
+	if err != nil {
+		return err
+	}
+	p := record.Play(r, start)
+	p.Loop = loop
+	if f.Refresh > 0 {
+		p.SetInterval(f.Refresh)
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	safe.Go(func() { p.Run(ctx) })
+	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(backfillSpan) }
+	return a.console(ctx, p, consoleSetup{
+		state:    a.state(),
+		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
+	})
+}

@@ -1,0 +1,244 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/actions/salvage"
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+const salvageHelp = `salvage turns the writes that a split brain has lost into files for you to review.
+It changes no server.
+
+lost-rows.sql loads all lost rows into a schema of their own, where you can query them. restore.sql puts back the
+pieces of work that still fit, each whole or not at all. held-back.txt and held-back.json list all others, with the
+reason. rules.toml proposes how to get more back, as with new ids for rows whose ids are taken: review it, and run
+salvage again with --rules.
+
+It reads all files that recover has saved of one split: that of FILE, or else the last. Name further files if a
+colleague has saved them. Name the cluster if the definitions of the tables were not saved: the account then needs
+PROCESS, and SELECT and TRIGGER on those tables.
+
+Lost writes are a warning until all are restored, or dismissed. With the cluster, salvage says which colleague has
+saved them, and after a complete restore it notes that on the hosts.`
+
+type salvageOptions struct {
+	output      string
+	rules       string
+	lost, kept  []string
+	fork        int64
+	despiteGaps bool
+	dismiss     bool
+}
+
+func (a *app) salvage() *cobra.Command {
+	var f config.Flags
+	var o salvageOptions
+	c := &cobra.Command{
+		Use:   "salvage [flags] [FILE...] [CLUSTER]",
+		Short: "Get back the writes that a split brain has lost",
+		Long:  salvageHelp,
+		Example: "galeratop salvage -o lost\ngaleratop salvage --rules lost/rules.toml -o lost2\n" +
+			"galeratop salvage --lost db3/galera.cache --kept db1/galera.cache --ssh db1",
+		Args: cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runSalvage(ctx, f, &o) })
+	c.Flags().StringVarP(&o.output, "output", "o", "", "the new `folder` for the files (default salvage-DATE-TIME)")
+	c.Flags().StringVar(&o.rules, "rules", "", "apply the rules in this `file`: a rules.toml that you have reviewed")
+	c.Flags().StringArrayVar(&o.lost, "lost", nil, "`path` of a copy of the losing side's gcache or data directory")
+	c.Flags().StringArrayVar(&o.kept, "kept", nil, "`path` of a copy of the kept side's gcache or data directory")
+	c.MarkFlagsRequiredTogether("lost", "kept")
+	c.Flags().Int64Var(&o.fork, "from-seqno", 0, "the first seqno at which those copies differ, if they do not show it")
+	c.Flags().BoolVar(&o.despiteGaps, "despite-gaps", false, "also write SQL that may depend on unread transactions")
+	c.Flags().BoolVar(&o.dismiss, "dismiss", false, "do without the writes that are not restored, and end their warning")
+	for _, other := range []string{"output", "rules", "lost"} {
+		c.MarkFlagsMutuallyExclusive("dismiss", other)
+	}
+	privacyFlag(c.Flags(), &f)
+	connectFlags(c.Flags(), &f)
+	return c
+}
+
+func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions) error {
+	if o.dismiss {
+		return a.dismissLosses(ctx, f)
+	}
+	saved, err := a.readSaved(ctx, f, o)
+	if saved == nil {
+		return err
+	}
+	// The work takes no context, so an interrupt leaves it behind.
+	done := make(chan error, 1)
+	safe.Go(func() { done <- a.writeSalvage(saved, o) })
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("%w; delete the files that it has written, since they may be incomplete", context.Cause(ctx))
+	}
+}
+
+// readSaved returns nil without an error if nothing is left to do.
+func (a *app) readSaved(ctx context.Context, f config.Flags, o *salvageOptions) (saved *salvage.Saved, err error) {
+	var named []string
+	for o.lost == nil && len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
+		named, f.Args = append(named, f.Args[0]), f.Args[1:]
+	}
+	store := a.state().partings
+	_ = store.Err() // it reads the record; without that, the files of this machine are still found
+	var t *config.Target
+	var s *model.Snapshot
+	if namesServers(&f) {
+		if t, err = a.target(ctx, f); err != nil {
+			return nil, err
+		}
+		if s, err = a.trackLosses(ctx, t); err != nil {
+			return nil, err
+		}
+	}
+	wantsFiles := named != nil || o.lost != nil || cmp.Or(o.output, o.rules) != ""
+	if !wantsFiles && s != nil && a.reportEnded(store.Losses(s)) {
+		return nil, nil
+	}
+	if saved, err = a.lostWrites(ctx, named, store.Losses(s), o); err != nil {
+		return nil, usage("%w", err)
+	}
+	if s != nil {
+		if err := defineFrom(ctx, t, s, saved); err != nil {
+			return nil, err
+		}
+	}
+	return saved, nil
+}
+
+func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
+	study := salvage.NewStudy(saved)
+	rules, err := readRules(study, o.rules)
+	if err != nil {
+		return usage("--rules %s: %w", o.rules, err)
+	}
+	result := salvage.Result{
+		Dir:  cmp.Or(o.output, time.Now().Format("salvage-20060102-150405")),
+		Plan: study.NewPlan(rules, o.despiteGaps), Private: a.private(),
+	}
+	if !result.Private && !saved.MySQL {
+		result.Proposal = study.Propose(o.despiteGaps, rules...)
+	}
+	if err := result.Write(); err != nil {
+		return usage("%w; name a new folder with --output", err)
+	}
+	_, err = io.WriteString(a.out, result.Report(a.columns()))
+	return err
+}
+
+func namesServers(f *config.Flags) bool {
+	return len(f.Args) > 0 || cmp.Or(f.Host, f.Kube, f.Socket) != ""
+}
+
+func readRules(study *salvage.Study, path string) (salvage.Rules, error) {
+	if path == "" {
+		return nil, nil
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return study.ParseRules(text)
+}
+
+// lostWrites starts from the first file that is named, or else from the newest open loss, or else from the newest file.
+func (a *app) lostWrites(
+	ctx context.Context, named []string, losses []model.LostWrites, o *salvageOptions,
+) (*salvage.Saved, error) {
+	if o.lost != nil {
+		return compareCopies(ctx, o)
+	}
+	dir := salvage.Dir(a.state().path)
+	own := salvage.Files(dir)
+	slices.Reverse(own)
+	open, elsewhere := findSaved(losses, slices.Concat(named, own))
+	if len(elsewhere) > 0 && len(named)+len(open) == 0 {
+		return nil, errors.New(strings.Join(elsewhere, "; ") + ". Get a copy, and name it, or use --lost and --kept")
+	}
+	for _, line := range elsewhere {
+		a.warn("not included: " + line)
+	}
+	var paths []string
+	for _, path := range slices.Concat(named, open, own) {
+		paths = lists.AppendNew(paths, path)
+	}
+	if len(paths) == 0 {
+		return nil, errors.New("recover has saved no file in " + dir + ": name the file, or the cluster with host " +
+			"access to find a colleague's, or use --lost and --kept")
+	}
+	saved, unrelated, err := salvage.Gather(paths[0], paths[1:])
+	switch {
+	case len(unrelated) == 0:
+	case slices.Contains(named, unrelated[0]):
+		return nil, errors.New(unrelated[0] + " has another side or split than " + paths[0] + ": salvage each by itself")
+	case named == nil:
+		a.warn("reading the newest split; for another side or split, name its file: " + humanize.Some(unrelated))
+	}
+	return saved, err
+}
+
+func compareCopies(ctx context.Context, o *salvageOptions) (*salvage.Saved, error) {
+	lost, lostErr := sides.Copies(o.lost...)
+	kept, keptErr := sides.Copies(o.kept...)
+	if err := cmp.Or(lostErr, keptErr); err != nil {
+		return nil, err
+	}
+	both := sides.Compare(ctx, o.fork, lost, kept)
+	if unread := cmp.Or(both[0].Unread, both[1].Unread); unread != "" {
+		return nil, errors.New(unread)
+	}
+	return &salvage.Saved{Lost: both[0], Kept: both[1]}, nil
+}
+
+func (a *app) defineTables(ctx context.Context, f *config.Flags, saved *salvage.Saved) error {
+	t, err := a.target(ctx, *f)
+	if err != nil {
+		return err
+	}
+	s, stop, err := start(ctx, a.quietCollector(t), t, false)
+	if err != nil {
+		return err
+	}
+	stop()
+	return defineFrom(ctx, t, s, saved)
+}
+
+func defineFrom(ctx context.Context, t *config.Target, s *model.Snapshot, saved *salvage.Saved) error {
+	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool {
+		return n.Synced() && (saved.Kept.History == "" || n.Status().ClusterStateUUID == saved.Kept.History)
+	})
+	if i < 0 && saved.Kept.History == "" { // binary logs alone, as those of a server without Galera
+		i = slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil })
+	}
+	if i < 0 {
+		return noAnswer("no Synced node has the history of %s, %s: is this the right cluster?", saved.Kept.Node,
+			saved.Kept.History)
+	}
+	session, err := db.Dial(ctx, t.Driver, s.Nodes[i].Address, model.Num{})
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	return saved.Define(ctx, session)
+}

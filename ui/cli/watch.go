@@ -1,0 +1,160 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+// verdictChange is a line of check --watch in its JSON form; docs/reference/output.md describes it.
+type verdictChange struct {
+	At      time.Time `json:"time"`
+	Cluster string    `json:"cluster"`
+	Level   string    `json:"level"`
+	Text    string    `json:"text"`
+	Rule    string    `json:"rule,omitempty"`
+	About   string    `json:"about,omitempty"`
+}
+
+var changeFormats = map[string]func(*app, *verdictChange) error{
+	"text": func(a *app, c *verdictChange) error {
+		_, err := fmt.Fprintf(a.out, "%s %s: %s: %s\n", c.At.Local().Format(time.DateTime), c.Cluster, c.Level, c.Text)
+		return err
+	},
+	"json": func(a *app, c *verdictChange) error { return json.NewEncoder(a.out).Encode(c) },
+}
+
+// runWatch prints the verdict whenever it changes, until it is interrupted.
+func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error {
+	write, ok := changeFormats[format]
+	if !ok {
+		return usage("--format %s: with --watch use text or json", format)
+	}
+	onScreen := terminalOf(a.out) != nil
+	a.spoolOutput()
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return err
+	}
+	on := a.watchingSession(t)
+	col := on.Collector
+	_, stop, err := start(ctx, col, t, true)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	hook := a.startFindingHook(ctx, on.settings, consoleCommand(f, t), a.pagesFile(f, t))
+	defer hook.stop()
+	shown, acks := redactorFor(t), a.state().acks()
+	values := privacy.NewValueRedactor()
+	var w debouncer
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case s := <-col.Snapshots():
+			if s == nil {
+				return nil
+			}
+			s = shown(diagnosis.Acknowledged(s, acks.Of(s)))
+			if !onScreen { // journals and logs are shipped elsewhere
+				s = values.Snapshot(s)
+			}
+			v := verdictOf(s, t)
+			if w.changed(s, v) {
+				change := &verdictChange{s.At, v.cluster, statusNames[v.code], v.text, v.about.Rule, v.about.About}
+				if w.gaps != "" { // in full, since there are no details
+					change.Text += "; " + diagnosis.Caveats(s)[0]
+				}
+				if err := write(a, change); err != nil {
+					return err
+				}
+			}
+			if w.printed != nil { // until the first verdict, nodes are still being discovered
+				hook.compare(s, v.cluster)
+			}
+		}
+	}
+}
+
+// pagesFile returns where the pages are kept, or "". Watchers with other configurations page other people.
+func (a *app) pagesFile(f config.Flags, t *config.Target) string {
+	if len(t.OnFinding) == 0 {
+		return ""
+	}
+	return a.clusterFile(fmt.Sprintf("pages-%08x-", crc32.ChecksumIEEE([]byte(absolute(f.ConfigFile)))), t)
+}
+
+// consoleCommand returns what opens the console of the cluster that is watched. It has no password.
+func consoleCommand(f config.Flags, t *config.Target) string {
+	argv := []string{"galeratop"}
+	for _, flag := range [][2]string{{"--config", absolute(f.ConfigFile)}, {"--via", f.Via}, {"--kube", f.Kube}} {
+		if flag[1] != "" {
+			argv = append(argv, flag[0], flag[1])
+		}
+	}
+	if f.SSH {
+		argv = append(argv, "--ssh")
+	}
+	if t.Cluster != "" {
+		return host.Line(append(argv, t.Cluster))
+	}
+	if f.Kube == "" {
+		argv = append(argv, t.Seeds...)
+	}
+	return host.Line(argv)
+}
+
+// absolute leaves an empty path empty.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil && path != "" {
+		return full
+	}
+	return path
+}
+
+// debouncer suppresses verdicts that come and go within seconds.
+type debouncer struct {
+	printed *verdict
+	gaps    string              // what that verdict has not seen, if it is OK
+	listed  bool                // the subject of that verdict was a member
+	pending *collector.Settling // confirms a different verdict; nil while the printed one holds
+	since   time.Time
+}
+
+// changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.
+// Changes to its text alone are ignored, but not those to what an OK has not seen, or to whether
+// its node is a member.
+func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
+	gaps := ""
+	if v.code == exitOK && diagnosis.Caveats(s) != nil {
+		gaps = strings.Join(model.Gaps(s), ", ")
+	}
+	subject := s.Node(v.about.About)
+	listed := subject != nil && judge.IsMember(subject)
+	same := w.printed != nil && w.printed.code == v.code && w.printed.about == v.about && w.listed == listed
+	if same && w.gaps == gaps {
+		w.pending = nil
+		return false
+	}
+	if w.pending == nil {
+		w.pending, w.since = new(collector.Settling), s.At
+	}
+	if !w.pending.Done(s) && s.At.Sub(w.since) < collector.SettleLimit {
+		return false
+	}
+	w.printed, w.gaps, w.listed, w.pending = &v, gaps, listed, nil
+	return true
+}

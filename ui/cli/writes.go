@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/actions/salvage"
+	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset/sides"
+	"github.com/galeratop/galeratop/ui/config"
+)
+
+const writesHelp = `writes lists transactions, rows and bytes by node, table and statement. It shows no values.
+
+It reads the write-sets in galera.cache, so it needs neither a binary log nor performance_schema. Name a cluster with
+host access, or copies of galera.cache, its page files, binary logs or a whole data directory.
+
+With --rows-of, it prints SQL that loads the rows of one transaction, before and after, into a schema of their own.
+Rows that a foreign key changed by cascade are not among them.`
+
+type writesOptions struct {
+	since, until timeFlag
+	zone         zoneFlag
+	seqnos       writeset.Range
+	node         string
+	rowsOf       int64
+	chosen       []*writeset.Transaction // by rowsOf
+	asJSON       bool
+}
+
+func (a *app) writes() *cobra.Command {
+	var f config.Flags
+	o := writesOptions{zone: zoneFlag{time.Local}}
+	c := &cobra.Command{
+		Use:     "writes [flags] CLUSTER | FILE...",
+		Short:   "Show who wrote what, from the gcache",
+		Long:    writesHelp,
+		Example: "galeratop writes --since 10m --ssh db1\ngaleratop writes --from-seqno 1200 galera.cache",
+		Args:    cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runWrites(ctx, f, &o) })
+	periodFlags(c.Flags(), &o.since, &o.until, &o.zone)
+	c.Flags().Int64Var(&o.seqnos.First, "from-seqno", 0, "start at this seqno")
+	c.Flags().Int64Var(&o.seqnos.Last, "to-seqno", 0, "end at this seqno")
+	c.Flags().StringVar(&o.node, "node", "", "the `name` of the node to read")
+	c.Flags().Int64Var(&o.rowsOf, "rows-of", 0, "print SQL that loads the rows of this `seqno` into a schema of their own")
+	jsonFlags(c, &o.asJSON)
+	for _, other := range []string{"since", "until", "from-seqno", "to-seqno", "json"} {
+		c.MarkFlagsMutuallyExclusive("rows-of", other)
+	}
+	privacyFlag(c.Flags(), &f)
+	connectFlags(c.Flags(), &f)
+	return c
+}
+
+func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) error {
+	if o.seqnos.Last != 0 && o.seqnos.Last < max(o.seqnos.First, 0) {
+		return usage("--to-seqno %d: it is below --from-seqno", o.seqnos.Last)
+	}
+	if o.rowsOf < 0 {
+		return usage("--rows-of %d: give a seqno, as writes lists them", o.rowsOf)
+	}
+	read := a.writesOfCluster
+	if a.namesFiles(&f) {
+		read = writesOfFiles
+	}
+	sum, err := read(ctx, &f, o)
+	if err != nil {
+		return err
+	}
+	if o.rowsOf > 0 {
+		return a.printRows(ctx, &f, o, sum)
+	}
+	sum.Finish(a.private())
+	if o.asJSON {
+		return a.printJSON(sum)
+	}
+	_, err = io.WriteString(a.out, sum.Text(o.zone.Location, a.columns()))
+	return err
+}
+
+func (a *app) printRows(ctx context.Context, f *config.Flags, o *writesOptions, sum *writeset.Summary) error {
+	switch {
+	case len(o.chosen) == 0:
+		return usage("--rows-of %d: no transaction with rows has that seqno; these were read: %s", o.rowsOf, sum.Has)
+	case o.chosen[0].Undecoded != "":
+		a.warn("some of its rows are missing: " + o.chosen[0].Undecoded)
+	}
+	saved := &salvage.Saved{Lost: &sides.Side{Transactions: o.chosen}, Kept: &sides.Side{}}
+	if a.namesFiles(f) {
+		f.Args = nil
+	}
+	if namesServers(f) {
+		if err := a.defineTables(ctx, f, saved); err != nil {
+			a.warn(err.Error())
+		}
+	}
+	if a.private() {
+		return usage("--rows-of: it prints values, which privacy mode hides")
+	}
+	if len(saved.Tables) == 0 {
+		a.warn("the table is not known, so columns are numbered, ENUMs are positions, and large unsigned numbers are " +
+			"negative; name a server with --host")
+	}
+	out, study := bufio.NewWriter(a.out), salvage.NewStudy(saved)
+	study.WriteRows(out)
+	a.warn("this SQL loads into the schema " + study.RowsSchema() + "; rows that a foreign key changed are not in it")
+	return out.Flush()
+}
+
+func (o *writesOptions) filter(end time.Time) (f sides.Filter, err error) {
+	f.Seqnos = o.seqnos
+	if o.rowsOf > 0 {
+		f.Seqnos = writeset.Range{First: o.rowsOf, Last: o.rowsOf}
+		f.Each = func(t *writeset.Transaction) {
+			if len(t.Changes) > 0 || t.Undecoded != "" {
+				o.chosen = append(o.chosen, t)
+			}
+		}
+	}
+	f.From, f.To, err = periodOf(&o.since, &o.until, o.zone.Location, end)
+	return f, err
+}
+
+func writesOfFiles(ctx context.Context, f *config.Flags, o *writesOptions) (*writeset.Summary, error) {
+	source, err := sides.Copies(f.Args...)
+	if err != nil {
+		return nil, usage("%w", err)
+	}
+	all := &writeset.Summary{}
+	if o.since.Relative() || o.until.Relative() {
+		all, _ = source.Summarise(ctx, sides.Filter{}) // the second pass reports errors
+	}
+	filter, err := o.filter(all.To)
+	if err != nil {
+		return nil, err
+	}
+	sum, err := source.Summarise(ctx, filter)
+	if err != nil {
+		return nil, usage("%w", err)
+	}
+	return sum, nil
+}
+
+func (a *app) writesOfCluster(ctx context.Context, f *config.Flags, o *writesOptions) (*writeset.Summary, error) {
+	filter, err := o.filter(time.Now())
+	if err != nil {
+		return nil, err
+	}
+	t, err := a.target(ctx, *f)
+	if err != nil {
+		return nil, err
+	}
+	hosts, s, err := a.membersWithHosts(ctx, t, "gcache files")
+	if err != nil {
+		return nil, err
+	}
+	return sides.OfCluster(ctx, hosts, s, o.node, filter)
+}
