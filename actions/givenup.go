@@ -82,7 +82,7 @@ func (r *Runner) recordDivergence(p *Plan, stage Stage) error {
 	case rebuilt:
 		return r.apart.MarkRebuilt(s, id, "", r.Options.Clock())
 	case !s.GivenUp(id):
-		return r.apart.GiveUp(s, append(model.GivenUpIDs(s), id), r.Options.Clock())
+		return r.apart.GiveUp(s, append(s.GivenUpIDs(), id), r.Options.Clock())
 	}
 	return nil
 }
@@ -122,7 +122,7 @@ func (r *Runner) DeclareEqual(ids []string) error {
 	if err := r.Options.Audit.write(line); err != nil {
 		return fmt.Errorf("the audit log cannot be written: %w", err)
 	}
-	r.unshared.Store(len(model.GivenUpIDs(s)) > 0)
+	r.unshared.Store(len(s.GivenUpIDs()) > 0)
 	if err := r.apart.MarkEqual(s, ids, now); err != nil {
 		return err
 	}

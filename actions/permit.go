@@ -18,7 +18,7 @@ const CodeNoPrivilege = "no-privilege"
 
 // CheckPrivileges adds the precondition that the account may send the statements of these steps. What cannot be told goes to the
 // plan's unknowns instead and refuses nothing: the server has the last word, and an emergency must not wait for it.
-func CheckPrivileges(p *Plan, s *model.Snapshot, steps []Step) {
+func (p *Plan) CheckPrivileges(s *model.Snapshot, steps []Step) {
 	var f findings
 	for i := range steps {
 		if n := s.Node(steps[i].Node); steps[i].Balancer == "" && n != nil && n.Sample != nil {

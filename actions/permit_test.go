@@ -12,7 +12,7 @@ import (
 func planFor(server model.Server, g *model.Grants, sql string) *actions.Plan {
 	n := &model.Node{ID: "db1", Name: "db1", Sample: &model.Sample{Server: server, Slow: model.Slow{Grants: g}}}
 	p := &actions.Plan{Steps: []actions.Step{{Node: n.ID, Text: sql}}}
-	actions.CheckPrivileges(p, &model.Snapshot{Nodes: []*model.Node{n}}, p.Steps)
+	p.CheckPrivileges(&model.Snapshot{Nodes: []*model.Node{n}}, p.Steps)
 	return p
 }
 

@@ -4,18 +4,18 @@ package actions
 
 // AddRisk adds effects that the person who confirms a plan must see. Call it after the plan's other effects are set, with
 // the worst first.
-func AddRisk(p *Plan, texts ...string) {
+func (p *Plan) AddRisk(texts ...string) {
 	p.Effects, p.Risks = append(p.Effects, texts...), append(p.Risks, texts...)
 }
 
 // AddLoss adds the risk that says which data is lost.
-func AddLoss(p *Plan, text string) {
-	AddRisk(p, text)
+func (p *Plan) AddLoss(text string) {
+	p.AddRisk(text)
 	p.Loss = text
 }
 
 // AddUnknown adds a risk that cannot be checked.
-func AddUnknown(p *Plan, texts ...string) {
+func (p *Plan) AddUnknown(texts ...string) {
 	p.Unknowns, p.Risks = append(p.Unknowns, texts...), append(p.Risks, texts...)
 }
 

@@ -206,7 +206,7 @@ func (a *assembler) rosterEntry(n *node, now time.Time) (e roster.Node, known bo
 			e.Accepted = now
 		}
 		e.Name = view.Name
-		if segment := model.Segment(view); segment.Known {
+		if segment := view.Segment(); segment.Known {
 			e.Segment = &segment.V
 		}
 		if place := view.GroupAddress(); place.Host != "" {

@@ -53,7 +53,7 @@ func narrowestSubjects(f *Finding) (subjects []string, wide bool) {
 func acceptKey(rule, subject string) string { return "accept." + rule + "." + tomlKey(subject) }
 
 // Unmatched returns a line for each accepted subject of these rules that no finding has.
-func Unmatched(limits Limits, findings []Finding, checked func(rule string) bool) (lines []string) {
+func (limits Limits) Unmatched(findings []Finding, checked func(rule string) bool) (lines []string) {
 	for _, rule := range slices.Sorted(maps.Keys(limits)) {
 		if limits[rule].For == nil || !checked(rule) {
 			continue

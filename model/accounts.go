@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// ByAccount counts the connections of a node's clients. If its process list is cut, they are the server's own count.
+// ClientsByAccount counts the connections of a node's clients. If its process list is cut, they are the server's own count.
 // whole is false while that is missing or outdated: the counts are then too low, and not in proportion.
-func ByAccount(n *Node) (counts map[string]Clients, whole bool) {
+func (n *Node) ClientsByAccount() (counts map[string]Clients, whole bool) {
 	list := &n.Sample.Processes
 	if counts, current := countedByServer(n); current {
 		return counts, true
@@ -45,7 +45,7 @@ func countedByServer(n *Node) (counts map[string]Clients, current bool) {
 }
 
 // RefusedLogins returns how many logins a server has refused, as far as its counters tell.
-func RefusedLogins(s *Sample, c *Counts) int64 {
+func (s *Sample) RefusedLogins(c *Counts) int64 {
 	const tellsProbes = 100405 // the first MariaDB that counts port checks apart from failed logins
 	count := c.Of[CountFull]
 	if s.Server.Flavour == FlavourMariaDB && s.Server.Release >= tellsProbes {

@@ -4,7 +4,7 @@ import "cmp"
 
 // LogsApplied says whether a member's binary log, if it has one, gets the writes of the other members. On MariaDB it
 // does whatever log_slave_updates is, which there only concerns asynchronous links (MDEV-24327).
-func LogsApplied(n *Node) Flag {
+func (n *Node) LogsApplied() Flag {
 	if n.Sample != nil && n.Sample.Server.Flavour == FlavourMariaDB {
 		return On
 	}

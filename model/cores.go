@@ -3,16 +3,16 @@ package model
 import "strconv"
 
 // Cores returns the cores of a node that has answered, by its host or else by SQL; 0 if neither tells.
-func Cores(n *Node) float64 {
+func (n *Node) Cores() float64 {
 	if host := n.HostUsage(); host.Cores.Known {
 		return host.Cores.V
 	}
-	return CoresBySQL(n)
+	return n.CoresBySQL()
 }
 
 // CoresBySQL returns how many cores the server found when it started, or 0. It sizes its thread pool by
 // them, even if it uses none; a quota can only make them fewer. It needs SubjectSettings.
-func CoresBySQL(n *Node) float64 {
+func (n *Node) CoresBySQL() float64 {
 	settings := n.Sample.Slow.Settings
 	if settings == nil {
 		return 0

@@ -8,7 +8,7 @@ func TestPXC57TellsItsCoresByAPoolThatItDoesNotUse(t *testing.T) {
 		n.Sample.Slow.Settings = &Settings{Rows: map[string]Assignment{
 			"thread_pool_size": {Value: "4"}, "thread_handling": {Value: handling},
 		}}
-		if got := CoresBySQL(n); got != want {
+		if got := n.CoresBySQL(); got != want {
 			t.Errorf("%s: %v cores, want %v", handling, got, want)
 		}
 	}

@@ -19,7 +19,7 @@ var orderedKills = [][2]Release{
 
 // OrdersKills reports whether each KILL on a node holds up the commits of all nodes. By the server's source, it then
 // also waits behind an applier that is blocked.
-func OrdersKills(n *Node) bool {
+func (n *Node) OrdersKills() bool {
 	server := &n.Sample.Server
 	if server.Flavour != FlavourMariaDB || n.WithoutGalera() {
 		return false

@@ -27,7 +27,7 @@ func IDs(nodes []*Node) []string {
 }
 
 // NameOf returns the name of a node, or its ID if the snapshot has no such node.
-func NameOf(s *Snapshot, id string) string {
+func (s *Snapshot) NameOf(id string) string {
 	if n := s.Node(id); n != nil {
 		return n.Name
 	}
@@ -35,16 +35,16 @@ func NameOf(s *Snapshot, id string) string {
 }
 
 // NamesOf is NameOf for several nodes.
-func NamesOf(s *Snapshot, ids []string) []string {
+func (s *Snapshot) NamesOf(ids []string) []string {
 	out := make([]string, len(ids))
 	for i, id := range ids {
-		out[i] = NameOf(s, id)
+		out[i] = s.NameOf(id)
 	}
 	return out
 }
 
 // ComponentOf returns the component in which a node answers, Primary or not, or nil.
-func ComponentOf(s *Snapshot, id string) *Component {
+func (s *Snapshot) ComponentOf(id string) *Component {
 	for i := range s.Components {
 		if slices.Contains(s.Components[i].Nodes, id) {
 			return &s.Components[i]
@@ -54,7 +54,7 @@ func ComponentOf(s *Snapshot, id string) *Component {
 }
 
 // Primaries returns the Primary Components.
-func Primaries(s *Snapshot) (out []*Component) {
+func (s *Snapshot) Primaries() (out []*Component) {
 	for i := range s.Components {
 		if s.Components[i].Primary {
 			out = append(out, &s.Components[i])
@@ -64,8 +64,8 @@ func Primaries(s *Snapshot) (out []*Component) {
 }
 
 // PrimaryIDs returns the IDs of the nodes that answer in any Primary Component.
-func PrimaryIDs(s *Snapshot) (ids []string) {
-	for _, c := range Primaries(s) {
+func (s *Snapshot) PrimaryIDs() (ids []string) {
+	for _, c := range s.Primaries() {
 		ids = append(ids, c.Nodes...)
 	}
 	return ids
@@ -82,7 +82,7 @@ func NodesWhere(nodes []*Node, match func(*Node) bool) (out []*Node) {
 }
 
 // MemberNames returns the names of the ends of links, which may be an arbitrator.
-func MemberNames(s *Snapshot, ids ...string) []string {
+func (s *Snapshot) MemberNames(ids ...string) []string {
 	names := make([]string, len(ids))
 	for i, id := range ids {
 		names[i] = "garbd"
@@ -94,7 +94,7 @@ func MemberNames(s *Snapshot, ids ...string) []string {
 }
 
 // GivenUpIDs returns the IDs of the nodes whose writes were given up. s may be nil.
-func GivenUpIDs(s *Snapshot) []string {
+func (s *Snapshot) GivenUpIDs() []string {
 	if s == nil {
 		return nil
 	}
@@ -102,7 +102,7 @@ func GivenUpIDs(s *Snapshot) []string {
 }
 
 // Segment returns a node's gmcast.segment, also while it is stopped or silent.
-func Segment(n *Node) Num {
+func (n *Node) Segment() Num {
 	if own := n.Status().Segment; own.Known && own.V >= 0 {
 		return own
 	}
@@ -124,7 +124,7 @@ func StartSegment(options map[string]string) Num {
 
 // DesyncedByHand reports whether wsrep_desync is ON; known is false until the
 // node's variables were read.
-func DesyncedByHand(n *Node) (manual, known bool) {
+func (n *Node) DesyncedByHand() (manual, known bool) {
 	v, ok := n.Variable("wsrep_desync")
 	if !ok {
 		return false, false

@@ -6,7 +6,7 @@ import "time"
 const SessionBytes = 3 << 20
 
 // MemoryLeft returns the bytes that are left on the host of a node that has answered, unless the reading is old.
-func MemoryLeft(n *Node) Num {
+func (n *Node) MemoryLeft() Num {
 	host := n.HostUsage()
 	if n.Sample.At.Sub(host.At) > 2*time.Minute {
 		return Num{}

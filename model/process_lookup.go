@@ -1,4 +1,4 @@
 package model
 
 // Evaluates reports whether a client runs a statement without a state, as MariaDB shows the code of a stored function.
-func Evaluates(p *Process) bool { return p.State == "" && p.Query != "" && p.Command != "Killed" }
+func (p *Process) Evaluates() bool { return p.State == "" && p.Query != "" && p.Command != "Killed" }

@@ -17,13 +17,13 @@ func TestTheTextTakesTheWayThatTheTerminalHas(t *testing.T) {
 	t.Setenv("TMUX", "socket")
 	var s console.Console
 	s.Ctx, s.Opt.Output = t.Context(), os.Stdout
-	console.CopyText(&s, "it", "text\n")()
+	s.CopyText("it", "text\n")()
 	if got, err := os.ReadFile(dir + "/tmux.buffer"); string(got) != "text\n" {
 		t.Errorf("%q, %v", got, err)
 	}
 	t.Setenv("TMUX", "")
 	t.Setenv("STY", "7.pts-0")
-	if console.CopyText(&s, "it", "text") != nil {
+	if s.CopyText("it", "text") != nil {
 		t.Error("screen drops the sequence")
 	}
 }

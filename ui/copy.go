@@ -28,7 +28,7 @@ func copyRow(s *console.Console) tea.Cmd {
 			lines = append(lines, model.Printable(rows[0][i]+": "+cell, 0))
 		}
 	}
-	return console.CopyText(s, "the row", strings.Join(lines, "\n"))
+	return s.CopyText("the row", strings.Join(lines, "\n"))
 }
 
 // markdownCell escapes client text so that it cannot become a link, an image or another cell.
@@ -55,6 +55,6 @@ func copyList(s *console.Console) tea.Cmd {
 		}
 		copied = i
 	}
-	return console.CopyText(s, fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, humanize.Count(len(rows)-1, "row")),
+	return s.CopyText(fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, humanize.Count(len(rows)-1, "row")),
 		b.String())
 }

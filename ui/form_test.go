@@ -144,7 +144,7 @@ func TestTheRisksOfEveryStepOfARecoveryFitASmallScreen(t *testing.T) {
 func TestALossIsSaidOnce(t *testing.T) {
 	const ofPlan, ofProcedure = "Writes that only db2 has are lost.", "12 transactions exist only on db2."
 	p := manyPlan(nil)
-	actions.AddLoss(p, ofPlan)
+	p.AddLoss(ofPlan)
 	for want, lost := range map[string][]string{ofPlan: nil, ofProcedure: {ofProcedure}} {
 		f := form.Of(p, lost...)
 		isRepeated := slices.ContainsFunc(f.Summary, func(l form.Line) bool { return l.Text == ofPlan })

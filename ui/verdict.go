@@ -108,7 +108,7 @@ func putCaveat(s *console.Console, l *draw.Line) {
 	if diagnosis.Caveats(s.Snap) == nil {
 		return
 	}
-	count := humanize.Count(len(model.Gaps(s.Snap)), "check") + " limited"
+	count := humanize.Count(len(s.Snap.Gaps()), "check") + " limited"
 	for _, caveat := range []string{count + ": v says why", count + " (v)"} {
 		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
 			l.Fill("", " ", spare).Put(s.St.Dim, caveat)

@@ -33,9 +33,9 @@ func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []strin
 	}}
 	p.Add(own)
 	addAlters(p, s, []string{l.node}, l.limits, func(l model.AccountLimit) int64 { return l.Before })
-	actions.CheckPrivileges(p, s, p.Steps)
+	p.CheckPrivileges(s, p.Steps)
 	p.Effects = []string{"The account's clients can log in again."}
-	actions.AddRisk(p, "Unless the application is fixed, the overload comes back.")
+	p.AddRisk("Unless the application is fixed, the overload comes back.")
 	addReach(p, s)
 	p.Verify, p.Undo = "mysql.user is read again.", "Limit the account again."
 	p.Split()

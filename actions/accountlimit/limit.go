@@ -86,10 +86,10 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 	p.Steps = append(p.Steps, closing)
 	const has = "The account has %s on %s now."
 	p.Effects = []string{fmt.Sprintf(has, humanize.Count(v.Connections, "connection"), v.NodeNames(s))}
-	actions.AddRisk(p, "Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
+	p.AddRisk("Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
 	v.AddRollback(p)
 	addReach(p, s)
-	actions.AddUnknown(p, kill.IdleUnknown)
+	p.AddUnknown(kill.IdleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
 			"warning, and the key a lifts it. To lift it by hand, run: " +
@@ -119,7 +119,7 @@ func checkOwnHistory(s *model.Snapshot) actions.Check {
 func addReach(p *actions.Plan, s *model.Snapshot) {
 	mayLog := func(n *model.Node) bool { return n.Up() && model.ParseFlag(n.Setting("log_bin")) != model.Off }
 	if slices.ContainsFunc(s.Members().Nodes, mayLog) {
-		actions.AddRisk(p, "The binary log carries the change to all replicas and other sites.")
+		p.AddRisk("The binary log carries the change to all replicas and other sites.")
 	}
 }
 

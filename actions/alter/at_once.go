@@ -113,9 +113,9 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	}
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.script()...)
 	p.Subject = f
-	actions.AddRisk(p, "All writes wait for "+f.Stall.String()+".")
+	p.AddRisk("All writes wait for " + f.Stall.String() + ".")
 	if f.Called {
-		actions.AddRisk(p, AbortsCalls)
+		p.AddRisk(AbortsCalls)
 	}
 	f.addSnapshotEffects(p)
 	for _, c := range f.Copies { // a change that fails on one node only gets that node expelled

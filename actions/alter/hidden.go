@@ -40,7 +40,7 @@ func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
 		return
 	}
 	if !f.Hides() {
-		actions.AddRisk(p, "These servers cannot hide an index. A transaction that has read before the change "+
+		p.AddRisk("These servers cannot hide an index. A transaction that has read before the change " +
 			"gets error 1412 if it then uses the index, and stays open.")
 		return
 	}

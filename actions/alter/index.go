@@ -87,7 +87,7 @@ func (t Turn) Plan(s *model.Snapshot, session actions.Session, declared []string
 	}
 	p.Title += " on " + n.Name
 	p.Steps = []actions.Step{{Node: n.ID, Name: n.Name, Text: strings.Join(append(Setup(n), t.statement()), "; ")}}
-	actions.AddRisk(p, n.Name+" applies no writes meanwhile. A client that still reaches "+n.Name+
+	p.AddRisk(n.Name + " applies no writes meanwhile. A client that still reaches " + n.Name +
 		" reads old data, and its commits wait.")
 	return p
 }

@@ -65,7 +65,7 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	r := j.result()
 	p := planOnAll(s, session, Instant, "Change the table on all nodes at once", j.script()...)
 	p.Subject = j
-	actions.AddRisk(p, "galeratop cannot undo the change. Whatever it drops is lost.",
+	p.AddRisk("galeratop cannot undo the change. Whatever it drops is lost.",
 		"All writes wait for "+r.Stall.String()+".")
 	found := append([]string{r.Algorithm.String()}, addNotes(p, slices.Concat(r.Blockers, r.Notes))...)
 	instant := actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; "))
@@ -85,7 +85,7 @@ func addNotes(p *actions.Plan, notes []ddlimpact.Note) (obstacles []string) {
 		case n.Verdict != ddlimpact.Harmless:
 			obstacles = append(obstacles, strings.TrimPrefix(on+": "+n.Text, ": "))
 		case n.Code == ddlimpact.DeletesRows, n.Code == ddlimpact.Diverges, n.Code == ddlimpact.NotReplicated:
-			actions.AddRisk(p, noteOn(on, n.Text))
+			p.AddRisk(noteOn(on, n.Text))
 		default:
 			p.Effects = append(p.Effects, noteOn(on, n.Text))
 		}

@@ -54,13 +54,13 @@ func (k *killPlanner) finish() *actions.Plan {
 	case k.count == 0:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the chosen query has already ended"))
 	}
-	actions.AddRisk(p, Dangers(k.nodes, k.call, k.subject.kind == Connection)...)
+	p.AddRisk(Dangers(k.nodes, k.call, k.subject.kind == Connection)...)
 	if k.endsBackup {
-		actions.AddRisk(p, "The backup is lost. What it has written so far cannot be restored.")
+		p.AddRisk("The backup is lost. What it has written so far cannot be restored.")
 	}
 	k.noteSuspects()
 	if k.committing > 0 {
-		actions.AddRisk(p, humanize.Number(k.committing,
+		p.AddRisk(humanize.Number(k.committing,
 			"writer is already committing. No KILL stops that, so its commit stands.",
 			"writers are already committing. No KILL stops that, so their commits stand."))
 	}
@@ -128,19 +128,19 @@ func (k *killPlanner) connectionEffects() {
 	p := k.plan
 	switch {
 	case k.rollback > 0:
-		actions.AddRisk(p, fmt.Sprintf("%s rolled back on %s, which takes at most %s.",
+		p.AddRisk(fmt.Sprintf("%s rolled back on %s, which takes at most %s.",
 			humanize.Number(int(k.rollback), "changed row is", "changed rows are"),
 			actions.Names(k.nodes), span(k.longest)))
 	case !k.trxUnknown:
 		p.Effects = append(p.Effects, "No uncommitted changes were found.")
 	}
 	if k.trxUnknown {
-		actions.AddUnknown(p, "The open transactions could not be read, so an unknown number of rows is rolled back.")
+		p.AddUnknown("The open transactions could not be read, so an unknown number of rows is rolled back.")
 	}
 	if k.subject.mayClose() {
-		actions.AddRisk(p, EndingOn(k.nodes))
+		p.AddRisk(EndingOn(k.nodes))
 	} else {
-		actions.AddRisk(p, humanize.Agree(k.count, "The client loses its connection, and may reconnect.",
+		p.AddRisk(humanize.Agree(k.count, "The client loses its connection, and may reconnect.",
 			fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
 	}
 	k.commonUnknowns()
@@ -151,21 +151,21 @@ func (k *killPlanner) queryEffects() {
 	if k.rollback > 0 {
 		const text = "Up to %s rolled back, in at most %s. If earlier statements of a transaction have " +
 			"changed rows, the client can still commit those, unless X ends it."
-		actions.AddRisk(p, fmt.Sprintf(text, humanize.Number(int(k.rollback), "changed row is", "changed rows are"), span(k.longest)))
+		p.AddRisk(fmt.Sprintf(text, humanize.Number(int(k.rollback), "changed row is", "changed rows are"), span(k.longest)))
 	}
 	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
-		actions.AddRisk(p, "A statement that waits for a row gets error 1213 and loses its transaction, "+
+		p.AddRisk("A statement that waits for a row gets error 1213 and loses its transaction, " +
 			"which the application may retry.")
 	}
-	actions.AddRisk(p, humanize.Number(k.count-k.committing, "statement ends with error 1317. Its connection stays open.",
+	p.AddRisk(humanize.Number(k.count-k.committing, "statement ends with error 1317. Its connection stays open.",
 		"statements end with error 1317. Their connections stay open."))
 	if n := len(k.open); n > 0 {
-		actions.AddRisk(p, humanize.Number(n, "transaction stays open and keeps its locks, until X ends it. ",
-			"transactions stay open and keep their locks, until X ends them. ")+k.open[0])
+		p.AddRisk(humanize.Number(n, "transaction stays open and keeps its locks, until X ends it. ",
+			"transactions stay open and keep their locks, until X ends them. ") + k.open[0])
 	}
 	switch {
 	case k.trxUnknown:
-		actions.AddUnknown(p, "The open transactions could not be read. One may stay open and keep its locks.")
+		p.AddUnknown("The open transactions could not be read. One may stay open and keep its locks.")
 	case k.mayStayOpen:
 		p.Unknowns = append(p.Unknowns,
 			"The statement may have started a transaction that stays open and keeps its locks. X would end it.")
@@ -204,7 +204,7 @@ func (k *killPlanner) noteSuspects() {
 		for _, w := range threads.Waits(n) {
 			if w.Guessed && w.Kind != model.LockRow && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
 				const text = "It is a guess that thread %d holds the lock. Any other client of %s may hold it."
-				actions.AddUnknown(k.plan, fmt.Sprintf(text, w.Blocker, n.Name))
+				k.plan.AddUnknown(fmt.Sprintf(text, w.Blocker, n.Name))
 				break
 			}
 		}
@@ -215,7 +215,7 @@ func (k *killPlanner) noteSuspects() {
 		for _, w := range locks.Waits {
 			if w.Inferred && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
 				const text = "It is a guess that thread %d holds the row. The queue is too long to ask the server."
-				actions.AddUnknown(k.plan, fmt.Sprintf(text, w.Blocker))
+				k.plan.AddUnknown(fmt.Sprintf(text, w.Blocker))
 				return
 			}
 		}

@@ -13,7 +13,7 @@ func (k *killPlanner) checkPrivileges() {
 	foreign := slices.DeleteFunc(slices.Clone(k.plan.Steps), func(st actions.Step) bool {
 		return st.Target < 0 || isOwn(k.snapshot.Node(st.Node), k.subject.targets[st.Target].Row)
 	})
-	actions.CheckPrivileges(k.plan, k.snapshot, foreign)
+	k.plan.CheckPrivileges(k.snapshot, foreign)
 	if slices.ContainsFunc(foreign, func(st actions.Step) bool { return maySpare(k.snapshot.Node(st.Node).Sample) }) {
 		k.plan.Unknowns = append(k.plan.Unknowns,
 			"The KILL fails if the thread's account has SYSTEM_USER, which galeratop's account lacks.")

@@ -43,7 +43,7 @@ func (v *Survey) addSlotEffects(s *model.Snapshot, p *actions.Plan) {
 		case listsThem && b.ReadOnly == "":
 			p.Effects = append(p.Effects, fmt.Sprintf(frees, b.Name))
 		case listsThem, v.Origin.Balancer == "" && (!b.Found.ListsSessions || v.originsErr != nil):
-			actions.AddRisk(p, fmt.Sprintf(keeps, b.Name))
+			p.AddRisk(fmt.Sprintf(keeps, b.Name))
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (r *reader) readCounters(ctx context.Context) (*counters, error) {
 	limit := cmp.Or(judge.MaxConnections(r.node), r.session.Server.MaxConnections.V)
 	c := &counters{
 		reads:   of["Com_select"] + of["Qcache_hits"] - cost.OwnSelects(r.session.Server.UUID).Load(),
-		commits: of["wsrep_local_commits"], refused: model.RefusedLogins(r.node.Sample, &logins),
+		commits: of["wsrep_local_commits"], refused: r.node.Sample.RefusedLogins(&logins),
 		connections: of["Threads_connected"], full: limit > 0 && of["Threads_connected"] >= limit,
 	}
 	if r.node.WithoutGalera() { // no counter has its commits, and so its writes stand in

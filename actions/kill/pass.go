@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db/cost"
 	"github.com/galeratop/galeratop/collector/storedproc"
-	"github.com/galeratop/galeratop/model"
 )
 
 // sweeper reads one node, chooses among its threads, and kills them.
@@ -138,4 +137,4 @@ func (w *sweeper) choose(due []*thread, out *pass) (victims []*thread) {
 	return victims
 }
 
-func (w *sweeper) ordersKills() bool { return reachable(w.node) && model.OrdersKills(w.node) }
+func (w *sweeper) ordersKills() bool { return reachable(w.node) && w.node.OrdersKills() }

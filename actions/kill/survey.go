@@ -281,7 +281,7 @@ func (v *Survey) countOn(one *visit, busy bool) {
 			v.noteOther(t)
 		}
 	}
-	if cores := int(model.Cores(one.node)); busy {
+	if cores := int(one.node.Cores()); busy {
 		v.Nodes, v.Cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.Cores, cores), cores)
 	}
 }

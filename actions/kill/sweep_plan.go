@@ -35,7 +35,7 @@ func Unchanged(_ *model.Snapshot, _ actions.Session, p *actions.Plan, _ int) *ac
 func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
 	p, kills := v.NewPlan(s, session), v.kills(order)
 	p.Action, p.Subject, p.Title = model.StopStatement, kills, v.title()+" on "+v.NodeNames(s)
-	actions.AddRisk(p, Dangers(v.NodesIn(s), overload.NoSign, false)...)
+	p.AddRisk(Dangers(v.NodesIn(s), overload.NoSign, false)...)
 	if v.Idle {
 		p.Action = model.CloseIdle
 		p.Steps = []actions.Step{v.Step(s, v.idleStep())}
@@ -75,7 +75,7 @@ func (v *Survey) MayBroaden() bool { return v.Idle || v.MostAutocommit || v.most
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {
-	return !slices.ContainsFunc(v.NodesIn(s), model.OrdersKills)
+	return !slices.ContainsFunc(v.NodesIn(s), (*model.Node).OrdersKills)
 }
 
 func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
@@ -115,7 +115,7 @@ func Dangers(nodes []*model.Node, call overload.Sign, closes bool) (lines []stri
 	case call != overload.NoSign:
 		lines = append(lines, fmt.Sprintf(halves, call))
 	}
-	if slices.ContainsFunc(nodes, model.OrdersKills) {
+	if slices.ContainsFunc(nodes, (*model.Node).OrdersKills) {
 		lines = append(lines, humanize.Join(inOrder, "Behind a blocked applier, the KILL may end nothing."))
 	}
 	return lines
@@ -124,8 +124,8 @@ func Dangers(nodes []*model.Node, call overload.Sign, closes bool) (lines []stri
 func (v *Survey) addIdleEffects(p *actions.Plan) {
 	const text = "Those idle for %s are closed, now %d of the account's %d. " +
 		"A client that uses one again gets an error."
-	actions.AddRisk(p, fmt.Sprintf(text, humanize.Span(v.leastIdle()), v.victims, v.Connections))
-	actions.AddUnknown(p, IdleUnknown)
+	p.AddRisk(fmt.Sprintf(text, humanize.Span(v.leastIdle()), v.victims, v.Connections))
+	p.AddUnknown(IdleUnknown)
 	parts, spared := v.sparedParts()
 	if rest := v.Connections - v.victims - spared; rest > 0 {
 		parts, spared = append(parts, humanize.Number(rest, "is", "are")+" busy or from another host"), spared+rest
@@ -183,7 +183,7 @@ func (v *Survey) whyNoVictim() string {
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	killed := humanize.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
-	actions.AddRisk(p, killed+". "+EndingOn(v.NodesIn(s)))
+	p.AddRisk(killed + ". " + EndingOn(v.NodesIn(s)))
 	if v.sparesTransactions() {
 		p.Effects = append(p.Effects, "A copy inside a transaction may be other work, so only + kills it.")
 	} else {
@@ -201,11 +201,11 @@ func (v *Survey) AddRollback(p *actions.Plan) {
 	spared := " A transaction of over " + humanize.Int(v.mostRows()) + " rows is spared."
 	switch {
 	case v.price.unknown:
-		actions.AddRisk(p, "InnoDB does not list all transactions, so an unknown number of rows is rolled back.")
+		p.AddRisk("InnoDB does not list all transactions, so an unknown number of rows is rolled back.")
 	case v.price.rows == 0:
 		p.Effects = append(p.Effects, "No uncommitted changes were found."+spared)
 	default:
-		actions.AddRisk(p, humanize.Number(int(v.price.rows), "changed row is", "changed rows are")+" rolled back."+spared)
+		p.AddRisk(humanize.Number(int(v.price.rows), "changed row is", "changed rows are") + " rolled back." + spared)
 	}
 }
 
@@ -254,7 +254,7 @@ func (v *Survey) CheckKills(s *model.Snapshot, p *actions.Plan, more ...actions.
 			more = append(more, actions.Step{Node: n.ID, Text: "KILL QUERY"})
 		}
 	}
-	actions.CheckPrivileges(p, s, more)
+	p.CheckPrivileges(s, more)
 }
 
 // NodeNames names the nodes of NodesIn.

@@ -178,12 +178,12 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 			"Nothing is killed while the screen is frozen, or without fresh data.",
 		Undo: "W and then d disarms the rule, and so does closing this console. Its kills cannot be undone.",
 	}
-	actions.AddRisk(p, Dangers(model.NodesWhere(s.Nodes, (*model.Node).Up), overload.NoSign, false)...)
-	actions.AddRisk(p, "This console kills every match without asking.")
+	p.AddRisk(Dangers(model.NodesWhere(s.Nodes, (*model.Node).Up), overload.NoSign, false)...)
+	p.AddRisk("This console kills every match without asking.")
 	if w.Rule.Kind == Query {
-		actions.AddRisk(p, EndingOn(model.NodesWhere(s.Nodes, (*model.Node).Up)))
+		p.AddRisk(EndingOn(model.NodesWhere(s.Nodes, (*model.Node).Up)))
 	}
-	actions.AddUnknown(p, "The rule may match more than the preview has shown.")
+	p.AddUnknown("The rule may match more than the preview has shown.")
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come
 	for i := range w.Hits {
@@ -192,7 +192,7 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 			foreign = append(foreign, actions.Step{Node: n.ID, Text: killStatement(w.Rule.Kind, n, t.Process)})
 		}
 	}
-	actions.CheckPrivileges(p, s, foreign)
+	p.CheckPrivileges(s, foreign)
 	p.Tick = s.Tick
 	if p.Level == actions.LevelCluster {
 		p.Word = p.Cluster

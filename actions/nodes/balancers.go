@@ -80,7 +80,7 @@ func (c *rowCase) describeShift(p *actions.Plan) {
 	}
 	p.Part, p.Places = c.drain.order.Part, c.drain.first.Planned()
 	p.Effects = append(p.Effects, c.shift.Effects()...)
-	actions.AddRisk(p, c.shift.Risks()...)
+	p.AddRisk(c.shift.Risks()...)
 	if len(c.drain.first.Steps) > 0 {
 		p.Verify = c.shift.Verification()
 	}

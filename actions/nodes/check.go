@@ -65,7 +65,7 @@ func (c *Case) Primary() *model.Component {
 }
 
 // Primaries returns all Primary Components.
-func (c *Case) Primaries() []*model.Component { return model.Primaries(c.Snapshot) }
+func (c *Case) Primaries() []*model.Component { return c.Snapshot.Primaries() }
 
 // OnePrimary requires exactly one Primary Component.
 func OnePrimary(c *Case) actions.Check {
@@ -86,7 +86,7 @@ func OnePrimary(c *Case) actions.Check {
 }
 
 // JoinNames lists the names of the nodes with these IDs.
-func (c *Case) JoinNames(ids []string) string { return humanize.And(model.NamesOf(c.Snapshot, ids)) }
+func (c *Case) JoinNames(ids []string) string { return humanize.And(c.Snapshot.NamesOf(ids)) }
 
 // Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {

@@ -130,22 +130,22 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 		p.Add(settingKnown(rejectQueries)(c.Case))
 	}
 	if c.split() {
-		actions.AddRisk(p, "In this split brain, clients that move to another side miss what they have written on "+
-			c.node.Name+".")
+		p.AddRisk("In this split brain, clients that move to another side miss what they have written on " +
+			c.node.Name + ".")
 	}
 	if rejects {
-		actions.AddRisk(p, c.rejectRisks(maintenance || desync)...)
+		p.AddRisk(c.rejectRisks(maintenance || desync)...)
 	}
 	c.describeShift(p)
 	if !rejects && !c.shift.Complete() {
-		actions.AddRisk(p, "A balancer that checks only the port or the login keeps sending clients, and "+c.node.Name+
+		p.AddRisk("A balancer that checks only the port or the login keeps sending clients, and " + c.node.Name +
 			" serves them.")
 	}
 	switch {
 	case maintenance:
 		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, send "+c.node.Name+" no new clients.")
 	case desync:
-		actions.AddRisk(p, c.node.Name+" may fall behind, and a balancer may close its connections.")
+		p.AddRisk(c.node.Name + " may fall behind, and a balancer may close its connections.")
 		p.Effects = append(p.Effects, c.node.Name+" becomes Donor/Desynced, so clustercheck, ProxySQL and MaxScale "+
 			"take it out, unless they allow donors.")
 	}
@@ -197,11 +197,11 @@ func describeUndrain(c *rowCase, p *actions.Plan) {
 	}
 	p.Effects = append(p.Effects, c.node.Name+" accepts clients again.")
 	if c.split() {
-		actions.AddRisk(p, "In this split brain, what clients write on "+c.node.Name+" is lost unless its side is kept.")
+		p.AddRisk("In this split brain, what clients write on " + c.node.Name + " is lost unless its side is kept.")
 	}
 	c.describeShift(p)
 	if !c.shift.Complete() {
-		actions.AddUnknown(p, "A balancer that fails back to "+c.node.Name+" may leave clients on its backup, "+
+		p.AddUnknown("A balancer that fails back to " + c.node.Name + " may leave clients on its backup, " +
 			"which makes two writers.")
 	}
 }

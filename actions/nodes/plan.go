@@ -162,12 +162,12 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		p.Reject(c.neededAgain(subject, from))
 	}
 	p.Reject(c.unquotable)
-	actions.CheckPrivileges(p, c.Snapshot, p.Steps)
+	p.CheckPrivileges(c.Snapshot, p.Steps)
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.nothingToDo()))
 	}
 	c.describe(p)
-	actions.AddRisk(p, reactions...)
+	p.AddRisk(reactions...)
 	p.Undo = c.undoText(subject)
 	p.Split()
 	return p
@@ -175,7 +175,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 
 // describe adds the row's effects and risks.
 func (c *rowCase) describe(p *actions.Plan) {
-	actions.AddUnknown(p, c.row.unknownRisks...)
+	p.AddUnknown(c.row.unknownRisks...)
 	if c.node.Sample == nil {
 		return
 	}
@@ -183,7 +183,7 @@ func (c *rowCase) describe(p *actions.Plan) {
 		p.Effects = append(p.Effects, c.row.effects(c.Case)...)
 	}
 	if c.row.risks != nil {
-		actions.AddRisk(p, c.row.risks(c.Case)...)
+		p.AddRisk(c.row.risks(c.Case)...)
 	}
 }
 

@@ -112,7 +112,7 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 	}
 	if relieves || session.ReadOnly { // otherwise they are the refusal
 		for _, text := range o.obstacles() {
-			actions.AddRisk(p, humanize.Sentence(text))
+			p.AddRisk(humanize.Sentence(text))
 		}
 	}
 	if !relieves {
@@ -126,17 +126,17 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 	if form == Divert {
 		const text = "Each copy outside a transaction fails within %[1]s, with error 9001 or 9006. Any other client " +
 			"also waits only %[1]s for a connection."
-		actions.AddRisk(p, fmt.Sprintf(text, balancer.ShortWait))
+		p.AddRisk(fmt.Sprintf(text, balancer.ShortWait))
 		p.Effects = append(p.Effects, "A transaction that has begun is left alone.")
 	} else {
-		actions.AddRisk(p, "Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
+		p.AddRisk("Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
 		if o.setsAutocommit {
-			actions.AddRisk(p, "A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
+			p.AddRisk("A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
 		}
 		p.Effects = append(p.Effects, "A copy that is prepared, or has a ? in its text, runs on.")
 	}
 	if slices.ContainsFunc(o.Digests, func(d balancer.Digest) bool { return d.Cut }) {
-		actions.AddRisk(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
+		p.AddRisk("ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
 	}
 	saved := "Nothing is saved to disk."
 	shared := func(b model.Backend) bool { return b.Shared }

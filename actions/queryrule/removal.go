@@ -45,7 +45,7 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule model.QueryRul
 		p.Effects = append(p.Effects, "Clients wait "+humanize.Span(rule.Wait)+" for a connection again.")
 	}
 	p.Effects, p.Undo = append(p.Effects, "Other people's pending edits stay pending."), "Add the rule again."
-	actions.AddRisk(p, "Unless the statement is fixed, the overload comes back.")
+	p.AddRisk("Unless the statement is fixed, the overload comes back.")
 	p.Split()
 	return p
 }

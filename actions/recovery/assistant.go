@@ -89,7 +89,7 @@ func (a *Assistant) evidence() *Evidence {
 	a.vote.update(e)
 	e.vote = a.vote
 	a.progress = withProgress(a.progress, e)
-	e.Choices.Losers, e.progress, e.garbds = model.GivenUpIDs(s), a.progress, a.garbds
+	e.Choices.Losers, e.progress, e.garbds = s.GivenUpIDs(), a.progress, a.garbds
 	return e
 }
 

@@ -68,14 +68,14 @@ func isDue(s *model.Snapshot, n *model.Node, r *inventory.Reading, age time.Dura
 		return age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r)
 	}
 	busy := len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
-	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(model.Primaries(s)) == 0
+	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(s.Primaries()) == 0
 	expiresSoon := age > readingTTL/2 && age < readingTTL
 	return expiresSoon || (age > strayPollInterval && (busy || mayMeetOthers))
 }
 
 // closesASide reports whether the next step sends the clients of a side away. It must not wait for a host.
 func (a *Assistant) closesASide(s *model.Snapshot) bool {
-	if len(model.GivenUpIDs(s)) == 0 {
+	if len(s.GivenUpIDs()) == 0 {
 		return false
 	}
 	m := a.Next()
@@ -271,5 +271,5 @@ func (a *Assistant) expire(id string) {
 func (a *Assistant) mayHaveStrayArbitrator(s *model.Snapshot) bool {
 	reached := func(id string) bool { return a.readings[id] != nil && a.readings[id].Err == nil }
 	missing := len(s.ArbitratorHosts) > s.Arbitrators
-	return len(model.Primaries(s)) == 0 || (missing && slices.ContainsFunc(model.GivenUpIDs(s), reached))
+	return len(s.Primaries()) == 0 || (missing && slices.ContainsFunc(s.GivenUpIDs(), reached))
 }

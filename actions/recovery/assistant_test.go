@@ -18,7 +18,6 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
 
@@ -110,7 +109,7 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := model.GivenUpIDs(a.Runner.Latest()); !slices.Equal(got, c.losers) {
+		if got := a.Runner.Latest().GivenUpIDs(); !slices.Equal(got, c.losers) {
 			t.Errorf("%q gives up %q, want %q", c.answers, got, c.losers)
 		}
 		if m := a.Next(); c.losers != nil && !m.Agreed {

@@ -17,7 +17,7 @@ func (t fixture) pastSplit(losers ...string) {
 		}
 	}
 	t.Snapshot.Partings = []model.Parting{p}
-	t.Choices.Losers = model.GivenUpIDs(t.Snapshot)
+	t.Choices.Losers = t.Snapshot.GivenUpIDs()
 }
 
 func TestWhatASplitBrainHasLeftBehindIsAPersonsChoice(t *testing.T) {
@@ -57,7 +57,7 @@ func TestAStepBlockedByADonorWaits(t *testing.T) {
 		w.status(3, "wsrep_local_state", state)
 		w.pastSplit()
 		w.Snapshot.Partings[0].Sides = []model.PartedSide{{Nodes: []string{"db1:3306"}, GivenUp: true}, {Nodes: []string{"db2:3306", "db3:3306"}}}
-		w.Choices.Losers = model.GivenUpIDs(w.Snapshot)
+		w.Choices.Losers = w.Snapshot.GivenUpIDs()
 		galera.Complete(w.Snapshot)
 		expect(t, "db3 in state "+state, Next(w.Evidence), begins)
 	}
@@ -74,12 +74,12 @@ func TestBetweenTwoLosersNothingIsChosen(t *testing.T) {
 		{Known: model.PartingLogged, Sides: []model.PartedSide{side(false, "db2:3306"), side(true, "db1:3306", "db3:3306")}},
 		{Known: model.PartingLogged, Sides: []model.PartedSide{side(true, "db1:3306"), side(true, "db3:3306")}},
 	}
-	w.Choices.Losers = model.GivenUpIDs(w.Snapshot)
+	w.Choices.Losers = w.Snapshot.GivenUpIDs()
 	if c := newWorld(w.Evidence).open; c != nil {
 		t.Errorf("%s is to be decided", c.Code)
 	}
 	w.Snapshot.Partings[0].Sides[0].GivenUp = true
-	w.Choices.Losers = model.GivenUpIDs(w.Snapshot)
+	w.Choices.Losers = w.Snapshot.GivenUpIDs()
 	if newWorld(w.Evidence).open == nil {
 		t.Error("all data is given up, and nobody is asked whose is kept after all")
 	}

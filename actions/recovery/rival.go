@@ -9,7 +9,6 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/statefile"
-	"github.com/galeratop/galeratop/model"
 )
 
 // soleOperatorWords declares that nobody else is recovering the cluster.
@@ -21,7 +20,7 @@ const soleOperatorWords = "nobody else recovers it"
 func rival(w *world) *steps.Move {
 	for _, n := range w.withIDs(w.Choices.Losers) {
 		ended, stopped := w.Choices.StoppedAt[n.ID]
-		c := model.ComponentOf(w.Snapshot, n.ID)
+		c := w.Snapshot.ComponentOf(n.ID)
 		if !stopped || n.state != inPrimary || !n.Since.After(ended) || c == nil || w.Choices.Words[soleOperatorWords].At.After(n.Since) ||
 			slices.ContainsFunc(c.Nodes, func(id string) bool { return !slices.Contains(w.Choices.Losers, id) }) {
 			continue

@@ -209,7 +209,7 @@ func (t *progress) indexChecks(n *model.Node) []actions.Check {
 			sent = append(sent, actions.Step{Node: c.Node.ID, Text: strings.Join(sql, "; ")})
 		}
 	}
-	actions.CheckPrivileges(p, t.Snapshot, sent)
+	p.CheckPrivileges(t.Snapshot, sent)
 	if may := t.copies.MayAlter(); may.Verdict != actions.Met {
 		p.Checks = slices.Insert(p.Checks, 1, may)
 	}

@@ -136,7 +136,7 @@ func primary(n *model.Node) int {
 // magnitude buckets a value by powers of two: a one-second rate is no more precise than that.
 func magnitude(v float64) int { return int(math.Log2(max(v, 0) + 1)) }
 
-func segment(n *model.Node) int64 { return model.Segment(n).Or(0) }
+func segment(n *model.Node) int64 { return n.Segment().Or(0) }
 
 var errUnfinished = errors.New("has not ended: resume or abort it")
 

@@ -57,10 +57,10 @@ func describeBootstrap(c *hostCase, p *actions.Plan) {
 	}
 	dead := c.dead()
 	if len(dead) > 0 {
-		actions.AddLoss(p, "Writes that only "+humanize.Or(model.Names(dead))+" has are lost.")
+		p.AddLoss("Writes that only " + humanize.Or(model.Names(dead)) + " has are lost.")
 	}
 	for _, n := range dead {
-		actions.AddRisk(p, c.afterReturn(n.Name))
+		p.AddRisk(c.afterReturn(n.Name))
 	}
 }
 

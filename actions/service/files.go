@@ -84,7 +84,7 @@ var fileRows = []*hostRow{
 		describe: func(c *hostCase, p *actions.Plan) {
 			say(p, "The data of "+c.node.Name+" is not touched.")
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
-				actions.AddRisk(p, "The last SST was not finished, so the next start needs a full copy.")
+				p.AddRisk("The last SST was not finished, so the next start needs a full copy.")
 			}
 		},
 		verify: "The data directory is listed again.",
@@ -293,18 +293,18 @@ func stateMoved(c *hostCase) (actions.Stage, string) {
 
 // describeSST says which data is lost, and what the transfer costs the clients.
 func describeSST(c *hostCase, p *actions.Plan) {
-	actions.AddRisk(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
+	p.AddRisk("On " + c.node.Name + ", all data is replaced by a copy from a donor.")
 	if c.subject.row.id == ForceSSTAnew {
-		actions.AddRisk(p, "What is left of the old data becomes unreadable for good.")
+		p.AddRisk("What is left of the old data becomes unreadable for good.")
 	}
 	c.describeLoss(p)
 	if last := humanize.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == LossEmpty {
 		say(p, last)
 	} else {
-		actions.AddRisk(p, last)
+		p.AddRisk(last)
 	}
 	c.describeDonor(p)
-	actions.AddRisk(p, traffic.StartRisks(c.Snapshot, c.node.ID, true)...)
+	p.AddRisk(traffic.StartRisks(c.Snapshot, c.node.ID, true)...)
 }
 
 func hasLeftovers(c *hostCase) actions.Check {

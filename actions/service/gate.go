@@ -179,17 +179,17 @@ func (c *hostCase) describeLoss(p *actions.Plan) {
 		say(p, "No copy of "+c.node.Name+" is kept, since "+v.Why+".")
 		return
 	case LossWrites:
-		actions.AddLoss(p, "Writes that only "+c.node.Name+" has are lost.")
+		p.AddLoss("Writes that only " + c.node.Name + " has are lost.")
 		if c.reading().Unsaved == "" {
 			say(p, "The writes that only "+c.node.Name+" has are saved for galeratop salvage.")
 		}
 	case LossRestored:
-		actions.AddLoss(p, "What was restored on "+c.node.Name+" is lost, since "+v.Why+".")
+		p.AddLoss("What was restored on " + c.node.Name + " is lost, since " + v.Why + ".")
 	default:
-		actions.AddLoss(p, c.node.Name+" may have data that the cluster lacks, since "+v.Why+".")
+		p.AddLoss(c.node.Name + " may have data that the cluster lacks, since " + v.Why + ".")
 	}
 	if tables := c.ownTables(); tables != "" {
-		actions.AddRisk(p, tables)
+		p.AddRisk(tables)
 	}
 }
 

@@ -71,7 +71,7 @@ func describeHold(c *hostCase, p *actions.Plan) {
 		if why := c.reading().NoHold; why != nil {
 			text = humanize.Join(text, why.Error())
 		}
-		actions.AddRisk(p, text)
+		p.AddRisk(text)
 	}
 }
 

@@ -25,14 +25,14 @@ var killRow = &hostRow{
 		run:   keepingEvidence(kill), verify: wasKilled,
 	})},
 	describe: func(c *hostCase, p *actions.Plan) {
-		actions.AddRisk(p, "The process of "+c.node.Name+" ends at once, and open transactions are rolled back at its next "+
+		p.AddRisk("The process of " + c.node.Name + " ends at once, and open transactions are rolled back at its next " +
 			"start.")
 		if judge.IsMember(c.node) {
-			actions.AddRisk(p, c.node.Name+" is still a member. If only the connection from here is broken, "+
+			p.AddRisk(c.node.Name + " is still a member. If only the connection from here is broken, " +
 				"it has clients, and they are cut off.")
 		}
 		if len(c.state().Server.Value.Scripts) > 0 {
-			actions.AddRisk(p, "If "+c.node.Name+" is receiving the state transfer that runs on its host, "+
+			p.AddRisk("If " + c.node.Name + " is receiving the state transfer that runs on its host, " +
 				"the transfer starts over.")
 		}
 		describeHold(c, p)

@@ -214,14 +214,14 @@ func comesBackByIST(c *hostCase) actions.Check {
 func describeLeave(c *hostCase, p *actions.Plan) {
 	describeEvidence(c, p)
 	if !c.node.Up() {
-		actions.AddRisk(p, c.node.Name+" does not answer. Any open transactions on it are rolled back.")
+		p.AddRisk(c.node.Name + " does not answer. Any open transactions on it are rolled back.")
 		return
 	}
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
-		actions.AddRisk(p, humanize.Sentence(lost))
+		p.AddRisk(humanize.Sentence(lost))
 	}
-	actions.AddRisk(p, actions.LeavingClients(c.node.Name, nodes.Connections(c.node)))
-	actions.AddRisk(p, slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
+	p.AddRisk(actions.LeavingClients(c.node.Name, nodes.Connections(c.node)))
+	p.AddRisk(slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
 	if dirty := progress.Dirty(c.node); dirty > 0 {
 		say(p, "Before it exits, the server writes about "+humanize.Bytes(dirty)+" of dirty pages.")
 	}

@@ -104,14 +104,14 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 func (c *hostCase) describe(p *actions.Plan, read bool) {
 	row := c.subject.row
 	if row.does.Elects() {
-		actions.AddUnknown(p, effect.SplitBrain)
+		p.AddUnknown(effect.SplitBrain)
 	}
 	switch {
 	case slices.ContainsFunc(p.Checks, forbidsStart):
 		say(p, "No effect is predicted until preflight lets "+c.node.Name+" start.")
 	case read:
 		row.describe(c, p)
-		actions.AddRisk(p, c.lostEvents()...)
+		p.AddRisk(c.lostEvents()...)
 	}
 	c.addUnknowns(p, read)
 }
@@ -259,17 +259,17 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 func (c *hostCase) addUnknowns(p *actions.Plan, read bool) {
 	if o := c.subject.order.Others; o != nil {
 		for _, run := range o.Interrupted {
-			actions.AddUnknown(p, humanize.Join("A run may have been left half done when its console died.", run))
+			p.AddUnknown(humanize.Join("A run may have been left half done when its console died.", run))
 		}
 	}
 	if !read {
 		return
 	}
 	if c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
-		actions.AddUnknown(p, "It is unknown "+galera.UnknownLineage+".")
+		p.AddUnknown("It is unknown " + galera.UnknownLineage + ".")
 	}
 	if a := c.lastAttempt(); a != nil && c.task == 0 && c.subject.row.starts() && !c.cures(a) {
-		actions.AddUnknown(p, "The cause of the last failed start of "+c.node.Name+" may remain. "+a.Cure())
+		p.AddUnknown("The cause of the last failed start of " + c.node.Name + " may remain. " + a.Cure())
 	}
 	p.Unknowns = append(p.Unknowns, c.lockUnknowns()...)
 	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {

@@ -65,7 +65,7 @@ var serviceRows = []*hostRow{
 		}},
 		describe: func(c *hostCase, p *actions.Plan) {
 			describeLeave(c, p)
-			actions.AddRisk(p, traffic.FailbackWarnings(c.Snapshot, c.node.ID)...)
+			p.AddRisk(traffic.FailbackWarnings(c.Snapshot, c.node.ID)...)
 		},
 		unknowns: []string{actions.ShutdownTime},
 		verify:   "The status is polled until the server runs as a new process and is Synced in the Primary Component.",
@@ -81,7 +81,7 @@ var serviceRows = []*hostRow{
 		describe: func(c *hostCase, p *actions.Plan) {
 			now := cmp.Or(c.reading().Installed.Text, "unknown")
 			say(p, "Another version of the server is installed. The current one is "+now+".")
-			actions.AddUnknown(p, "Some packages also start the server, without the checks of galeratop.")
+			p.AddUnknown("Some packages also start the server, without the checks of galeratop.")
 		},
 		verify: "The installed version is read again.",
 	},
@@ -209,7 +209,7 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 	f := c.forecast()
 	bySST := f.Kind == galera.ProspectSST
 	if bySST {
-		actions.AddRisk(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
+		p.AddRisk("On " + c.node.Name + ", all data is replaced by a copy from a donor.")
 		if _, known := c.donorSize(); known {
 			f.Size = model.Num{} // describeDonor gives the size on the host, and a plan must not have two.
 		}
@@ -218,7 +218,7 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 		say(p, "The position of "+c.node.Name+" is recovered first. If it then needs an SST, it is not started.")
 	} else {
 		if f.Kind == galera.ProspectUnknown || c.mayFallBack() {
-			actions.AddRisk(p, "If "+c.node.Name+" gets an SST, all data is replaced by a copy from a donor.")
+			p.AddRisk("If " + c.node.Name + " gets an SST, all data is replaced by a copy from a donor.")
 		}
 		say(p, c.joinText(f, "joins"))
 		if c.mayUndoData() {
@@ -226,11 +226,11 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 		}
 	}
 	say(p, delayEffects(c)...)
-	actions.AddRisk(p, nodes.LinkRestartWarnings(c.Case)...)
+	p.AddRisk(nodes.LinkRestartWarnings(c.Case)...)
 	if bySST {
 		c.describeDonor(p)
 	}
-	actions.AddRisk(p, traffic.StartRisks(c.Snapshot, c.node.ID, bySST)...)
+	p.AddRisk(traffic.StartRisks(c.Snapshot, c.node.ID, bySST)...)
 }
 
 // donorSize returns the size of the data on the host of the forecast's donor, or else on that of another member.
@@ -256,12 +256,12 @@ func (c *hostCase) describeDonor(p *actions.Plan) {
 		say(p, "Writes go on"+copied+BackupMethod+". The configured "+name+" would lock the only node that takes "+
 			"writes. If the transfer fails, the unit is stopped.")
 	case method == "":
-		actions.AddRisk(p, "The SST method is unknown. With rsync, the donor takes no writes meanwhile.")
+		p.AddRisk("The SST method is unknown. With rsync, the donor takes no writes meanwhile.")
 	case !progress.LocksDonor(method):
 		say(p, "Writes go on"+copied+name+".")
 	case len(progress.Writers(c.Snapshot)) > 1:
-		actions.AddRisk(p, "The donor takes no writes"+copied+name+".")
+		p.AddRisk("The donor takes no writes" + copied + name + ".")
 	default:
-		actions.AddRisk(p, "All writes stop"+copied+name+".")
+		p.AddRisk("All writes stop" + copied + name + ".")
 	}
 }

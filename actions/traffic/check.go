@@ -77,7 +77,7 @@ func (sh *Shift) checkBalancer(b *model.Balancer) actions.Check {
 // PoolsKeepANode requires that no pool of a balancer that answers is left without a node when one closes. A pool of one
 // server is passed over: it would rule out all maintenance.
 func PoolsKeepANode(s *model.Snapshot, node string) (out []actions.Check) {
-	sh := &Shift{Order: Order{Node: node}, snapshot: s, name: model.NameOf(s, node)}
+	sh := &Shift{Order: Order{Node: node}, snapshot: s, name: s.NameOf(node)}
 	for i := range s.Balancers {
 		if b := &s.Balancers[i]; b.Up() {
 			shared := slices.DeleteFunc(judge.PoolsWithout(b, node), isDoor)

@@ -78,7 +78,7 @@ func New(s *model.Snapshot, change balancer.Change, o Order) *Shift {
 	if n := s.Node(o.Node); n != nil && change == balancer.Drain && n.Up() && judge.Rejects(n) {
 		o.Wait = min(o.Wait, refusedWait)
 	}
-	sh := &Shift{Order: o, change: change, snapshot: s, name: model.NameOf(s, o.Node)}
+	sh := &Shift{Order: o, change: change, snapshot: s, name: s.NameOf(o.Node)}
 	first, then := sh.takeOut, sh.cutRest
 	if change == balancer.Return {
 		first, then = sh.giveBack, sh.cutBackups
@@ -198,7 +198,7 @@ func (sh *Shift) cutBackups(b *model.Balancer) {
 			mayYield := be.Backup || b.Kind == model.BalancerProxySQL || slices.ContainsFunc(sh.toReturn(b), isPreferred)
 			used := be.State == model.BackendActive || (be.State == model.BackendStandby && hasClients(be))
 			if be.Node != sh.Node && mayYield && used {
-				spare := cmp.Or(model.NameOf(sh.snapshot, be.Node), be.Name)
+				spare := cmp.Or(sh.snapshot.NameOf(be.Node), be.Name)
 				about := "This is sent only if " + spare + ", as a spare, has clients after " +
 					humanize.Span(sh.Wait) + "."
 				sh.add(b, &Step{purpose: cutBackup, backends: []model.Backend{be}, About: about}, dismissal...)

@@ -110,7 +110,7 @@ func StartRisks(s *model.Snapshot, node string, bySST bool) []string {
 	out := FailbackWarnings(s, node)
 	if back := failsBack(s, node, true); out == nil && bySST && len(back) > 0 {
 		out = []string{"If the donor is the writer of " + humanize.And(back) + ", clients may move to a backup and " +
-			"stay. That makes two writers until " + model.NameOf(s, node) + " is undrained."}
+			"stay. That makes two writers until " + s.NameOf(node) + " is undrained."}
 	}
 	return append(out, masterWarnings(s, node)...)
 }
@@ -121,7 +121,7 @@ func FailbackWarnings(s *model.Snapshot, node string) []string {
 	if len(back) == 0 {
 		return nil
 	}
-	name := model.NameOf(s, node)
+	name := s.NameOf(node)
 	return []string{"If " + name + " or its donor is the preferred writer of " + humanize.And(back) + ", " +
 		"clients may stay on the backup and make two writers. Drain " + name + " first, and undrain it afterwards."}
 }
@@ -184,7 +184,7 @@ func silent(s *model.Snapshot) (out []string) {
 
 // Whereabouts says which balancers keep a node out and which do not; "" if none has it.
 func Whereabouts(s *model.Snapshot, node string) string {
-	name, senders := model.NameOf(s, node), Senders(s, node)
+	name, senders := s.NameOf(node), Senders(s, node)
 	held := having(s, node, func(be model.Backend) bool { return be.State.Held() })
 	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
 	down := having(s, node, func(be model.Backend) bool { return be.State == model.BackendDown && !be.Spare })
@@ -216,11 +216,11 @@ func without(names, others []string) []string {
 func StopRisks(s *model.Snapshot, node string) (out []string) {
 	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
 	if len(active) > 0 {
-		out = append(out, model.NameOf(s, node)+" still gets clients from "+humanize.And(active)+", "+
+		out = append(out, s.NameOf(node)+" still gets clients from "+humanize.And(active)+", "+
 			"and new ones fail until the health checks notice. Drain it first.")
 	}
 	if unread := silent(s); len(unread) > 0 {
-		out = append(out, model.NameOf(s, node)+" may still get clients from "+humanize.And(unread)+", "+
+		out = append(out, s.NameOf(node)+" may still get clients from "+humanize.And(unread)+", "+
 			"which cannot be read.")
 	}
 	return slices.Concat(out, unfitWarnings(s, node), masterWarnings(s, node))

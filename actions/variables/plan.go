@@ -66,7 +66,7 @@ func settingNodes(s *model.Snapshot, subject *settingSubject) []*model.Node {
 			ids = append(ids, subject.targets[i].node)
 		}
 	default:
-		ids = model.PrimaryIDs(s)
+		ids = s.PrimaryIDs()
 	}
 	var out []*model.Node
 	for _, id := range ids {
@@ -107,7 +107,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 			p.Reject(cmp.Or(c.joined(), c.changed(p.Steps)))
 		}
 	}
-	actions.CheckPrivileges(p, s, p.Steps)
+	p.CheckPrivileges(s, p.Steps)
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), displayValue(subject.value))))
 	}
@@ -280,11 +280,11 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 func (c *settingCase) addRisks(p *actions.Plan, dangers []model.Finding) {
 	slices.SortStableFunc(dangers, func(a, b model.Finding) int { return cmp.Compare(b.Level, a.Level) })
 	for _, f := range dangers {
-		actions.AddRisk(p, humanize.Join(f.Title, f.Why))
+		p.AddRisk(humanize.Join(f.Title, f.Why))
 	}
 	value, _ := c.valueAfter(c.nodes[0])
 	if slices.Contains(effect.OfSetting(c.subject.name, value), effect.ClientsServed) {
-		actions.AddRisk(p, "Clients can no longer write on "+actions.Names(c.nodes)+".")
+		p.AddRisk("Clients can no longer write on " + actions.Names(c.nodes) + ".")
 	}
 }
 
@@ -302,7 +302,7 @@ func (c *settingCase) addConnectionMemory(p *actions.Plan) {
 		cost := fmt.Sprintf("At work, %s can take %s with buffers of the default sizes.",
 			humanize.Count(int(more), "more connection"), humanize.Bytes(more*model.SessionBytes))
 		room := "It is not known how much memory the host of " + n.Name + " has left."
-		if left := model.MemoryLeft(n); left.Known {
+		if left := n.MemoryLeft(); left.Known {
 			room = "The host of " + n.Name + " has " + humanize.Bytes(left.V) + " left."
 		}
 		p.Effects = append(p.Effects, cost+" "+room)

@@ -18,7 +18,7 @@ import (
 const width = 80
 
 // Text ends with the verdict, so that it stays on the screen after a long file.
-func Text(report *Report) string {
+func (report *Report) Text() string {
 	var b strings.Builder
 	for _, r := range report.Statements {
 		label := fmt.Sprintf("line %-4d %s  ", r.Line, heading(report, r))
@@ -49,7 +49,7 @@ func Text(report *Report) string {
 }
 
 // Markdown begins with the verdict.
-func Markdown(report *Report) string {
+func (report *Report) Markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s\n\n", timeline.Escape(verdict(report)))
 	for _, text := range general(report) {

@@ -25,7 +25,7 @@ func TestAFileReadsAsInTheGoldenFile(t *testing.T) {
 		{Line: 4, Statement: "CALL p()", Verdict: Unknown, Notes: []Note{{Verdict: Unknown, Text: "what it runs"}}},
 	}
 	const path = "testdata/file.golden"
-	got := Text(report) + "\n" + Markdown(report)
+	got := report.Text() + "\n" + report.Markdown()
 	if *update {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 			t.Fatal(err)

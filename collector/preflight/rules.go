@@ -227,7 +227,7 @@ func (c *analysis) primaries() []*model.Component {
 		return nil
 	}
 	alone := func(p *model.Component) bool { return len(p.Nodes) == 1 && p.Nodes[0] == c.Self }
-	return slices.DeleteFunc(model.Primaries(c.Snapshot), alone)
+	return slices.DeleteFunc(c.Snapshot.Primaries(), alone)
 }
 
 func split(c *analysis) *Verdict {

@@ -86,7 +86,7 @@ func TestALateSourceDelaysNoOtherAndLeavesAGap(t *testing.T) {
 	if s := b.pass(2); !s.Pending || s.DataSize.V != 1 {
 		t.Errorf("at first: %+v", s)
 	}
-	if s := b.pass(5); s.Pending || !slices.Equal(model.Gaps(s), []string{"late"}) {
+	if s := b.pass(5); s.Pending || !slices.Equal(s.Gaps(), []string{"late"}) {
 		t.Errorf("after its wait: %+v", s)
 	}
 }

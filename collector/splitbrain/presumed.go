@@ -61,7 +61,7 @@ func (p *parting) servedSince(s *model.Snapshot, logs map[string]*Log) []*model.
 
 // viewSince tells the members of a Primary Component that a node may have been in since a time, or is nil.
 func viewSince(s *model.Snapshot, n *model.Node, l *Log, since time.Time) func(*model.Node) bool {
-	if c := model.ComponentOf(s, n.ID); n.Up() && c != nil && c.Primary && n.Sample.At.After(since) {
+	if c := s.ComponentOf(n.ID); n.Up() && c != nil && c.Primary && n.Sample.At.After(since) {
 		return func(o *model.Node) bool { return slices.Contains(c.Nodes, o.ID) || slices.Contains(c.Silent, o.ID) }
 	}
 	var view *View

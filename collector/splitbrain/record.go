@@ -112,7 +112,7 @@ func (r *record) covers(s *model.Snapshot, next *parting) bool {
 func (r *record) addSplit(s *model.Snapshot, since time.Time) bool {
 	next := parting{Since: since, Known: model.PartingSeen}
 	side := 0
-	for _, c := range model.Primaries(s) {
+	for _, c := range s.Primaries() {
 		names := make([]string, 0, len(c.Nodes))
 		for _, n := range s.Nodes {
 			if slices.Contains(c.Nodes, n.ID) || slices.Contains(c.Silent, n.ID) && !inOtherPrimary(s, c, n.ID) {

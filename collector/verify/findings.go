@@ -8,7 +8,7 @@ import (
 )
 
 // Line returns the verdict and its caveats in one line.
-func Line(r *Result) string {
+func (r *Result) Line() string {
 	var out []string
 	for _, s := range r.Servers {
 		if s.Excluded != "" {
@@ -29,7 +29,7 @@ func Line(r *Result) string {
 }
 
 // Findings returns the differences as findings.
-func Findings(r *Result) []model.Finding {
+func (r *Result) Findings() []model.Finding {
 	do := remedy(r)
 	const why = "Galera does not notice it: all nodes say Synced. Queries answer differently on each, and a write to such a row can get a node expelled."
 	var odd []string

@@ -19,7 +19,7 @@ func comparedResult() *Result {
 func TestTheSummaryNamesWhoWasNotCompared(t *testing.T) {
 	r := comparedResult()
 	r.Servers[2].Excluded, r.Hidden = "it does not answer", true
-	if got := Line(r); !strings.HasPrefix(got, "without db3: 2 tables are equal") || !strings.Contains(got, "may not see all") {
+	if got := r.Line(); !strings.HasPrefix(got, "without db3: 2 tables are equal") || !strings.Contains(got, "may not see all") {
 		t.Error(got)
 	}
 }
@@ -44,7 +44,7 @@ func TestNoCopyIsAdvisedOfAServerThatDiffers(t *testing.T) {
 func TestCountsThatDifferBlameNoServerAndAdviseNoCopy(t *testing.T) {
 	r := comparedResult()
 	r.Tables[0].Verdict, r.Tables[0].Counts = Different, []Count{{Server: "db1", Rows: 137}, {Server: "db2"}, {Server: "db3"}}
-	found := Findings(r)
+	found := r.Findings()
 	if len(found) != 1 || len(found[0].Nodes) > 0 || len(found[0].Evidence) != 3 || !slices.Equal(remedy(r), countRemedy) {
 		t.Errorf("%+v\n%s", found, remedy(r))
 	}
@@ -80,7 +80,7 @@ func TestAdviceThatHurtsHasItsEvidence(t *testing.T) {
 				t.Errorf("%s is advised for %+v", kind, r)
 			}
 		}
-		for _, f := range Findings(r) {
+		for _, f := range r.Findings() {
 			if len(f.Rivals) > 0 && harm.In(f.Do...) != nil {
 				t.Errorf("a possible cause has advice that hurts: %+v", f)
 			}

@@ -300,8 +300,8 @@ func copyRemedy(r *Result) []string {
 	}
 }
 
-// ProgressLine renders p in one line.
-func ProgressLine(p Progress) string {
+// Line renders p in one line.
+func (p Progress) Line() string {
 	parts := []string{p.Table}
 	if p.Step != "" {
 		parts = []string{strings.TrimSpace(p.Step + " " + p.Table)}

@@ -52,7 +52,7 @@ func reachOn(n *model.Node, file string) Reach {
 		return ReachUnknown
 	}
 	logs := n.Sample.Slow.BinaryLogs
-	logsOthers := model.LogsApplied(n)
+	logsOthers := n.LogsApplied()
 	series := func(name string) string { return strings.TrimSuffix(name, path.Ext(name)) }
 	switch {
 	case model.ParseFlag(n.Setting("log_bin")) == model.Off:

@@ -21,8 +21,8 @@ type ShapePart struct {
 	Descending   bool
 }
 
-// ShapeOf converts the index of a definition.
-func ShapeOf(x Index) *IndexShape {
+// Shape converts the index of a definition.
+func (x Index) Shape() *IndexShape {
 	out := &IndexShape{Primary: x.Kind == Primary, Unique: x.Kind == Primary || x.Kind == Unique, Hidden: x.Hidden, Kind: "BTREE"}
 	if x.Kind == Fulltext || x.Kind == Spatial {
 		out.Kind = strings.ToUpper(string(x.Kind))

@@ -36,8 +36,8 @@ func NewAck(s *model.Snapshot, f *model.Finding, now time.Time) Ack {
 // ackNames returns a finding's About and Nodes as names. IDs would not do: consoles may reach a node at different
 // addresses.
 func ackNames(s *model.Snapshot, f *model.Finding) (about string, nodes []string) {
-	nodes = slices.Sorted(slices.Values(model.NamesOf(s, f.Nodes)))
-	if about = model.NameOf(s, f.About); f.Cluster != "" { // node names may repeat across clusters
+	nodes = slices.Sorted(slices.Values(s.NamesOf(f.Nodes)))
+	if about = s.NameOf(f.About); f.Cluster != "" { // node names may repeat across clusters
 		about = f.Cluster + ": " + about
 	}
 	return about, slices.Compact(nodes)

@@ -66,7 +66,7 @@ func tallyOf(s *model.Snapshot) tally {
 			t.galera++
 		}
 	}
-	t.primaries = len(model.Primaries(s.Members()))
+	t.primaries = len(s.Members().Primaries())
 	return t
 }
 

@@ -113,7 +113,7 @@ func TestAnAcceptedTableHidesNoOther(t *testing.T) {
 	if s.Headline.Level != model.LevelOK {
 		t.Errorf("the accepted table alone: %+v", s.Headline)
 	}
-	unmatched := model.Unmatched(limits, s.Findings, func(string) bool { return true })
+	unmatched := limits.Unmatched(s.Findings, func(string) bool { return true })
 	if len(unmatched) != 1 || !strings.Contains(unmatched[0], "shop.lgo") {
 		t.Errorf("want the mistyped entry, got %q", unmatched)
 	}

@@ -81,7 +81,7 @@ func Caveats(s *model.Snapshot) []string {
 		return nil
 	}
 	const start = "not seen: "
-	names, first := model.Gaps(s), s.NotSeen[0]
+	names, first := s.Gaps(), s.NotSeen[0]
 	if len(names) == 1 {
 		return []string{start + first.What + " (" + first.Why + ")", start + first.What, start + first.What}
 	}

@@ -305,7 +305,7 @@ func HasOldView(s *model.Snapshot, n *model.Node) bool {
 }
 
 func addSegment(c *model.Component, n *model.Node) {
-	segment := model.Segment(n)
+	segment := n.Segment()
 	if !segment.Known {
 		return
 	}

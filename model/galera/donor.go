@@ -191,7 +191,7 @@ func (g *Group) donorsBySegment(j *Joiner) (able []*model.Node, why string) {
 
 // lacksSegment reports whether the members have segments, and that of the joiner is not known.
 func (g *Group) lacksSegment(j *Joiner) bool {
-	hasSegment := func(n *model.Node) bool { return model.Segment(n).Known }
+	hasSegment := func(n *model.Node) bool { return n.Segment().Known }
 	return !j.Segment.Known && slices.ContainsFunc(g.members, hasSegment)
 }
 
@@ -224,6 +224,6 @@ func (j *Joiner) donors() []string {
 
 // far reports whether the member is known to be in another segment.
 func (j *Joiner) far(n *model.Node) bool {
-	segment := model.Segment(n)
+	segment := n.Segment()
 	return j.Segment.Known && segment.Known && segment != j.Segment
 }

@@ -29,7 +29,7 @@ type Joiner struct {
 // available.
 func JoinerOf(n *model.Node) Joiner {
 	st := n.Status()
-	j := Joiner{Node: n.ID, UUID: st.LocalStateUUID, Seqno: model.Seqno(st.LastCommitted), Segment: model.Segment(n)}
+	j := Joiner{Node: n.ID, UUID: st.LocalStateUUID, Seqno: model.Seqno(st.LastCommitted), Segment: n.Segment()}
 	if st.InPrimary() {
 		j.UUID = cmp.Or(j.UUID, st.ClusterStateUUID)
 	}
@@ -224,7 +224,7 @@ func noGroup(s *model.Snapshot, g *Group, j *Joiner) string {
 		return "no member is in a Primary Component: the node would wait for one"
 	}
 	primaries := 0
-	for _, c := range model.Primaries(s) {
+	for _, c := range s.Primaries() {
 		if slices.ContainsFunc(c.Nodes, func(id string) bool { return id != j.Node }) {
 			primaries++
 		}

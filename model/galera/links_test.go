@@ -29,7 +29,7 @@ func unusualLinks(s *model.Snapshot) string {
 	var out []string
 	for _, l := range s.PeerLinks {
 		if l.State != model.PeerDirect {
-			out = append(out, fmt.Sprint(model.MemberNames(s, l.Ends[:]...), " ", l.State, model.MemberNames(s, l.Via...)))
+			out = append(out, fmt.Sprint(s.MemberNames(l.Ends[:]...), " ", l.State, s.MemberNames(l.Via...)))
 		}
 	}
 	return strings.Join(out, ", ")
@@ -157,7 +157,7 @@ func TestViewsWithoutQuorumAreToldOrDoubted(t *testing.T) {
 		}
 		Complete(s)
 		for i, a := range s.Nodes {
-			c := model.ComponentOf(s, a.ID)
+			c := s.ComponentOf(a.ID)
 			for j, b := range s.Nodes {
 				doubted := slices.Contains(c.MayInclude, b.ID) && !withHosts
 				if slices.Contains(c.Nodes, b.ID) != (sides[i] == sides[j]) && !doubted {

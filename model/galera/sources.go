@@ -199,7 +199,7 @@ func BinlogProblem(n *model.Node) string {
 	case model.ParseFlag(n.Setting("log_bin")) != model.On:
 		return "log_bin is not ON on " + n.Name
 	case n.WithoutGalera() && len(n.Links()) == 0: // it has only its own writes to log
-	case len(n.Links()) == 0 && model.LogsApplied(n) == model.On:
+	case len(n.Links()) == 0 && n.LogsApplied() == model.On:
 	case model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates"))) == model.Off:
 		return "log_slave_updates is OFF on " + n.Name
 	}

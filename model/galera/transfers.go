@@ -66,7 +66,7 @@ func desyncedByClient(n *model.Node) bool {
 // HasUnseenMember reports whether a node's group may have a member that is not queried, such as a joiner with its port
 // closed. A listed node that answers as non-Primary is still waiting for a donor.
 func HasUnseenMember(s *model.Snapshot, n *model.Node) bool {
-	c := model.ComponentOf(s, n.ID)
+	c := s.ComponentOf(n.ID)
 	if c == nil {
 		return true
 	}
@@ -111,7 +111,7 @@ func Joining(s *model.Snapshot) []JoiningMember {
 	if !busy {
 		return out
 	}
-	for _, c := range model.Primaries(s) {
+	for _, c := range s.Primaries() {
 		for _, address := range c.Members {
 			n := nodeAt(s, address)
 			switch {
@@ -337,4 +337,4 @@ func Waiting(n *model.Node, is func(*model.Process) bool) (clients int, longest 
 }
 
 // DesyncedByHand reports whether wsrep_desync is ON; known is false until the node's variables were read.
-func DesyncedByHand(n *model.Node) (manual, known bool) { return model.DesyncedByHand(n) }
+func DesyncedByHand(n *model.Node) (manual, known bool) { return n.DesyncedByHand() }

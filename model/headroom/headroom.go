@@ -105,7 +105,7 @@ func accounts(n *model.Node) (all []model.ResourceLimit) {
 	if len(own) == 0 && global <= 0 {
 		return nil
 	}
-	counts, _ := model.ByAccount(n)
+	counts, _ := n.ClientsByAccount()
 	for _, user := range slices.Sorted(maps.Keys(counts)) {
 		if slices.ContainsFunc(n.Found.Limited, func(l model.AccountLimit) bool { return l.User == user }) {
 			continue // it is meant to be full

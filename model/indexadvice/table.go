@@ -35,7 +35,7 @@ func (t *Table) Key() []ddl.Part {
 func (t *Table) covering(x ddl.Index) *ddl.Index {
 	x.Hidden = true
 	for i := range t.Indexes {
-		if ddl.ShapeOf(t.Indexes[i]).Replaces(ddl.ShapeOf(x)) {
+		if t.Indexes[i].Shape().Replaces(x.Shape()) {
 			return &t.Indexes[i]
 		}
 	}

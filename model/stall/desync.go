@@ -45,7 +45,7 @@ func (l Look) Transfer() *model.Transfer {
 
 // DesyncedByItself reports whether wsrep_desync was read as OFF after the desync began.
 func (l Look) DesyncedByItself() bool {
-	manual, known := model.DesyncedByHand(l.Node)
+	manual, known := l.Node.DesyncedByHand()
 	return known && !manual && l.Node.Sample.Slow.Variables.At.After(l.Desynced)
 }
 

@@ -55,7 +55,7 @@ func writeSetOn(n *model.Node) (found *model.Process, rows int64) {
 	if open == nil || len(open.Rows) == 0 {
 		return nil, 0
 	}
-	process := model.ProcessFinder(n, len(open.Rows))
+	process := n.ProcessFinder(len(open.Rows))
 	for i := range open.Rows {
 		t := &open.Rows[i]
 		if p := process(t.Thread); p != nil && t.Modified > rows && takesTime(n.Sample, p, t) {

@@ -65,7 +65,7 @@ func patienceFor(p *model.Process) patience {
 		return nil
 	case humanize.ContainsFold(p.State, "waiting"):
 		return whileWaiting
-	case has(workStates), RunsDDL(p), model.Evaluates(p):
+	case has(workStates), RunsDDL(p), p.Evaluates():
 		return whileWorking
 	}
 	return whileUnclear

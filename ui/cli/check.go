@@ -204,7 +204,7 @@ func (a *app) warnOfUnmatched(t *config.Target, findings []model.Finding, checke
 	if t.Privacy {
 		return
 	}
-	for _, line := range model.Unmatched(t.Limits, findings, checked) {
+	for _, line := range t.Limits.Unmatched(findings, checked) {
 		a.warn(line)
 	}
 }

@@ -22,7 +22,7 @@ func writeDetails(out io.Writer, format, prefix, section string, s *model.Snapsh
 	line := func(label, text string) {
 		b.WriteString(humanize.Hanging(label, model.Printable(text, 2000), detailsWidth))
 	}
-	for _, gap := range model.GapsByReason(s) {
+	for _, gap := range s.GapsByReason() {
 		line(prefix+"not seen: ", gap.What+" ("+gap.Why+")")
 	}
 	for i := range s.Findings {

@@ -162,12 +162,12 @@ func (a *app) readStatements(o *ddlOptions) ([]script.Statement, error) {
 }
 
 func (a *app) printDDL(report *ddlimpact.Report, format string) error {
-	write := ddlimpact.Text
+	write := (*ddlimpact.Report).Text
 	switch format {
 	case "json":
 		return json.NewEncoder(a.out).Encode(report)
 	case "md":
-		write = ddlimpact.Markdown
+		write = (*ddlimpact.Report).Markdown
 	}
 	_, err := io.WriteString(a.out, write(report))
 	return err

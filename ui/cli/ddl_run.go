@@ -126,7 +126,7 @@ func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o runOptions) er
 		return err
 	}
 	if !j.Runnable() {
-		w.Print(ddlimpact.Text(j.Report) + "\nRefused: --run makes only the change of one non-unique index, or a harmless instant ALTER TABLE.")
+		w.Print(j.Report.Text() + "\nRefused: --run makes only the change of one non-unique index, or a harmless instant ALTER TABLE.")
 		return walkthrough.ErrRefused
 	}
 	p := j.Plan(w.Runner.Latest(), w.Runner.Options.Session)

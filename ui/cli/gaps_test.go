@@ -131,7 +131,7 @@ func TestNoSourceIsMissedInSilence(t *testing.T) {
 			got := s.check(t)
 			named := slices.ContainsFunc(got.NotSeen, func(u model.Unseen) bool { return u.Source == r.Source })
 			if !s.hit.Load() || !named {
-				t.Errorf("%s is %s (%t): not seen: %q", r.Source, how, s.hit.Load(), model.Gaps(got))
+				t.Errorf("%s is %s (%t): not seen: %q", r.Source, how, s.hit.Load(), got.Gaps())
 			}
 		}
 	}

@@ -46,20 +46,20 @@ func healthChecks(
 				r, err := verify.Run(ctx, verify.Options{
 					From: kept.Last(), Save: kept.Save,
 					Driver: to, Latest: func() *model.Snapshot { return col.Await(ctx) }, Private: private,
-					Progress: func(now verify.Progress) { progress(verify.ProgressLine(now)) },
+					Progress: func(now verify.Progress) { progress(now.Line()) },
 				})
 				if err != nil && r.Rows == 0 && !r.Differs() {
 					return nil, err
 				}
 				_ = r.Record(store, s) // the console says so if the store cannot be written
-				found := verify.Findings(r)
+				found := r.Findings()
 				if clearsSplitBrain(s, r) {
 					found = append(found, model.Finding{
 						Rule: "rows-equal", Level: model.LevelNotice, Title: "The split brain on record left no different rows",
 						Why: "All tables were compared on all of its sides.", Do: []string{"galeratop equal takes it off the record."},
 					})
 				}
-				return &console.Health{Findings: found, Summary: verify.Line(r), Values: !private}, nil
+				return &console.Health{Findings: found, Summary: r.Line(), Values: !private}, nil
 			},
 		},
 	}

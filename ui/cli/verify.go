@@ -132,7 +132,7 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	result, err := verify.Run(ctx, verify.Options{
 		From: from, Save: kept.Save,
 		Driver: t.Driver, Latest: func() *model.Snapshot { return col.Await(ctx) },
-		Tables: o.tables, Fast: !o.gentle, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(verify.ProgressLine(now)) },
+		Tables: o.tables, Fast: !o.gentle, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(now.Line()) },
 	})
 	progress.clear()
 	if errors.Is(err, verify.ErrNoTables) {

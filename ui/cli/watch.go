@@ -140,7 +140,7 @@ type debouncer struct {
 func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
 	gaps := ""
 	if v.code == exitOK && diagnosis.Caveats(s) != nil {
-		gaps = strings.Join(model.Gaps(s), ", ")
+		gaps = strings.Join(s.Gaps(), ", ")
 	}
 	subject := s.Node(v.about.About)
 	listed := subject != nil && judge.IsMember(subject)

@@ -13,7 +13,7 @@ import (
 // This file copies text, and says no more than is known about where it has arrived.
 
 // CopyText sends text to the clipboard. what names it for the message.
-func CopyText(s *Console, what, text string) tea.Cmd {
+func (s *Console) CopyText(what, text string) tea.Cmd {
 	switch ctx := s.Ctx; {
 	case s.Opt.Output != os.Stdout: // the environment describes another terminal
 	case os.Getenv("TMUX") != "": // by default it ignores the sequence

@@ -63,7 +63,7 @@ func (e *Env) LimitedChecks(width int) []string {
 		return nil
 	}
 	p := e.FindingPage(width, false).Heading("Limited checks")
-	for _, u := range model.GapsByReason(e.Snap) {
+	for _, u := range e.Snap.GapsByReason() {
 		p.Bullets(e.St.Text, "galeratop cannot check "+u.What+": "+u.Why+".")
 	}
 	p.Bullets(e.St.Dim, "galeratop doctor says how to close each gap.")

@@ -123,7 +123,7 @@ func (s *Console) HostChoices(node string) []actions.NodeChoice {
 
 // Reading returns the text to show while a read is in progress.
 func (*HostReadings) Reading(now *model.Snapshot, node string, all bool) string {
-	name := model.NameOf(now, node)
+	name := now.NameOf(node)
 	if all {
 		return "reading the hosts of all nodes, " + name + " first"
 	}

@@ -80,7 +80,7 @@ func (m *actionPrompt) moveChoice(k string) {
 
 func (m *actionPrompt) Body(s *console.Console, width, _ int) []string {
 	e := &s.Env
-	name := model.NameOf(s.Present(), m.node)
+	name := s.Present().NameOf(m.node)
 	note := "current value unknown"
 	if m.question.Current != "" {
 		note = "now " + m.question.Current

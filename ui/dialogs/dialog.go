@@ -187,7 +187,7 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 // pressRefused copies the statements that a person can run in place of the plan for y, and leaves for other keys.
 func (m *DialogMode) pressRefused(s *console.Console, k tea.KeyPressMsg, why string) tea.Cmd {
 	if p, prints := m.Proposal.(printer); prints && k.String() == "y" && len(p.printed()) > 0 && !s.Privacy {
-		return console.CopyText(s, "the statements", strings.Join(p.printed(), "\n")+"\n")
+		return s.CopyText("the statements", strings.Join(p.printed(), "\n")+"\n")
 	}
 	m.leaveRefused(s, k, why)
 	return nil

@@ -41,5 +41,5 @@ func CopyPersistLines(s *console.Console, all []variables.ConfigLines) tea.Cmd {
 		s.Notify("y: there is nothing to copy")
 		return nil
 	}
-	return console.CopyText(s, "the lines for the option file, Hiera and Ansible", persistText(all))
+	return s.CopyText("the lines for the option file, Hiera and Ansible", persistText(all))
 }

@@ -279,5 +279,5 @@ func (m *mode) copyLines(s *console.Console, chosen []int) tea.Cmd {
 		s.Notify("no line to copy")
 		return nil
 	}
-	return console.CopyText(s, humanize.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
+	return s.CopyText(humanize.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
 }

@@ -276,7 +276,7 @@ func eventTime(e *console.Env, v *model.Event) string {
 
 // eventNodes names the nodes of an event.
 func eventNodes(e *console.Env, v *model.Event) string {
-	return strings.Join(model.NamesOf(e.Snap, v.Nodes), ", ")
+	return strings.Join(e.Snap.NamesOf(v.Nodes), ", ")
 }
 
 // mark returns the fold marker of a row that belongs to an incident.

@@ -157,7 +157,7 @@ func (p *health) Keys() []console.Action {
 }
 
 func (p *health) copy(s *console.Console) tea.Cmd {
-	return console.CopyText(s, "the statement (read its cost before you run it)", p.List.Current().SQL)
+	return s.CopyText("the statement (read its cost before you run it)", p.List.Current().SQL)
 }
 
 // View draws the list, below it the selected finding in full, and then what else fits.

@@ -33,7 +33,7 @@ func nodeRows(e *console.Env) []nodeRow {
 	several := len(e.Snap.Components) > 1 && e.Snap.Components[1].Primary
 	newest := make(map[string]int64) // by the first node of the component
 	group := func(n *model.Node) string {
-		if c := model.ComponentOf(e.Snap, n.ID); several && c != nil {
+		if c := e.Snap.ComponentOf(n.ID); several && c != nil {
 			return c.Nodes[0]
 		}
 		return ""

@@ -45,7 +45,7 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 		s.Facts = append(s.Facts, e.Plain("known", downNote(e, n)))
 	} else if !n.WithoutGalera() {
 		s.Facts = append(s.Facts, e.Plain("seqno", draw.Seqno(n.Status().LastCommitted)),
-			e.Plain("segment", draw.Count(model.Segment(n))))
+			e.Plain("segment", draw.Count(n.Segment())))
 	}
 	if n.InGroup() && len(e.Snap.Nodes)+e.Snap.Arbitrators > 1 {
 		s.Facts = append(s.Facts, topology.LinkFact(e, n))

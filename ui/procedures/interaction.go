@@ -243,7 +243,7 @@ func (w *Walkthrough) showRun(s *console.Console) tea.Cmd {
 func (w *Walkthrough) copy(s *console.Console) tea.Cmd {
 	all := w.shown().ByHand
 	c := all[w.marked%len(all)]
-	return console.CopyText(s, "the command for "+c.Node, c.Line)
+	return s.CopyText("the command for "+c.Node, c.Line)
 }
 
 func (w *Walkthrough) nextCommand(*console.Console) tea.Cmd { return w.mark(1) }

@@ -187,7 +187,7 @@ func (d *detail) copy(s *console.Console) tea.Cmd {
 	if s.Privacy {
 		what += ", literals hidden"
 	}
-	return console.CopyText(s, what, text)
+	return s.CopyText(what, text)
 }
 
 func (d *detail) Footer(s *console.Console, l *draw.Line) {

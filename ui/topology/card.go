@@ -185,7 +185,7 @@ func (c *carder) unpolled(of *model.Component) (cards []Card) {
 	switch more := strconv.Itoa(hidden) + " more"; {
 	case hidden <= 0:
 	case of.MayInclude != nil:
-		perhaps := "perhaps " + humanize.Or(model.MemberNames(e.Snap, of.MayInclude...))
+		perhaps := "perhaps " + humanize.Or(e.Snap.MemberNames(of.MayInclude...))
 		add(model.LevelWarning, "?", more, "unknown").Notes = []string{perhaps}
 	default:
 		add(model.LevelWarning, "?", more, "not seen here")

@@ -38,13 +38,13 @@ var faultWords = map[model.PeerFault][2]string{
 }
 
 func (d *painter) peerLink(l *model.PeerLink, spots []Spot) wire {
-	names, st := model.MemberNames(d.Snap, l.Ends[:]...), d.St.Warn
+	names, st := d.Snap.MemberNames(l.Ends[:]...), d.St.Warn
 	mark, detail := d.G.Down, "link down"
 	switch l.State {
 	case model.PeerTroubled:
 		mark, detail = d.G.Level[model.LevelWarning], faultWords[l.Fault][1]
 	case model.PeerRelayed:
-		detail += ", " + humanize.Or(model.MemberNames(d.Snap, l.Via...)) + " relays"
+		detail += ", " + humanize.Or(d.Snap.MemberNames(l.Via...)) + " relays"
 	}
 	second := l.Ends[1]
 	if second == model.ArbitratorName {
@@ -67,7 +67,7 @@ func LinkTable(e *console.Env, width int) []string {
 	for _, l := range e.Snap.PeerLinks {
 		ids = append(ids, slices.DeleteFunc(l.Ends[:], func(id string) bool { return slices.Contains(ids, id) })...)
 	}
-	names := model.MemberNames(e.Snap, ids...)
+	names := e.Snap.MemberNames(ids...)
 	labels, first := slices.Clone(names), 0
 	for i, id := range ids {
 		if n := e.Snap.Node(id); n != nil && !e.Snap.Private {
@@ -136,7 +136,7 @@ func LinkFact(e *console.Env, n *model.Node) draw.Fact {
 		}
 		peer := slices.DeleteFunc(l.Ends[:], func(id string) bool { return id == n.ID })[0]
 		_, word := linkCell(e, n.ID, peer)
-		parts = append(parts, model.MemberNames(e.Snap, peer)[0]+" "+word)
+		parts = append(parts, e.Snap.MemberNames(peer)[0]+" "+word)
 	}
 	return e.Plain("links", strings.Join(parts, ", "))
 }

@@ -128,7 +128,7 @@ func (p *Picture) nameSites(nodes map[string]*model.Node) {
 
 func sitesOf(nodes []*model.Node) (sites []string) {
 	for _, n := range nodes {
-		if segment := model.Segment(n); segment.Known {
+		if segment := n.Segment(); segment.Known {
 			sites = lists.AppendNew(sites, segment.Text())
 		}
 	}
@@ -248,7 +248,7 @@ func (c *carder) segments(of *model.Component) []Segment {
 	cards := map[int64][]Card{}
 	for _, id := range slices.Concat(of.Nodes, of.Silent) {
 		if n := c.nodes[id]; n != nil {
-			number := model.Segment(n).Or(UnknownSegment)
+			number := n.Segment().Or(UnknownSegment)
 			cards[number] = append(cards[number], c.card(n))
 		}
 	}

@@ -126,7 +126,7 @@ func (l *cutLab) steadyChecks() (withHosts, alone *model.Snapshot, views map[str
 
 func (l *cutLab) checkComponents(s *model.Snapshot, views map[string]string, mayDoubt bool) {
 	for _, a := range s.Nodes {
-		c := model.ComponentOf(s, a.ID)
+		c := s.ComponentOf(a.ID)
 		if c == nil {
 			l.Fatalf("%s is in no component", a.Name)
 		}

@@ -29,7 +29,7 @@ func (c *comparison) diskFull() bool {
 func syncsEachCommit(n *model.Node) (variable string, known bool) {
 	const redo, binlog = "innodb_flush_log_at_trx_commit", "sync_binlog"
 	flush := n.Setting(redo)
-	logsAll := model.LogsApplied(n) == model.On
+	logsAll := n.LogsApplied() == model.On
 	switch {
 	case flush == "1" || flush == "3":
 		return redo, true

@@ -97,7 +97,7 @@ func coresBySQL(v *rule.View, n *model.Node) float64 {
 			v.Suspect(model.LevelNotice)
 		}
 	}
-	return model.CoresBySQL(n)
+	return n.CoresBySQL()
 }
 
 // UsesCPU reports whether so many clients in a working state use a node's cores, and are not stuck in a wait that their
@@ -114,7 +114,7 @@ func UsesCPU(v *rule.View, n *model.Node, working float64) bool {
 	if !u.PoolMisses.Known || reading || flushing {
 		return false
 	}
-	return u.RowsRead.V >= rowsPerCore*model.CoresBySQL(n) || !mayWait(n, working)
+	return u.RowsRead.V >= rowsPerCore*n.CoresBySQL() || !mayWait(n, working)
 }
 
 // mayWait reports whether anything but the CPU could hold up clients that get through few rows.

@@ -53,7 +53,7 @@ func (s *Stop) followsFrom(v *rule.View, one *stall.Stall) bool {
 
 // badLink is a cause because a write-set is ordered only once all members have it.
 func (*Stop) badLink(v *rule.View) *stall.Stall {
-	b := rule.NetworkTroubled(v)
+	b := v.NetworkTroubled()
 	if b == nil {
 		return nil
 	}

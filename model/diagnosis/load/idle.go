@@ -125,7 +125,7 @@ func affordableConnections(n *model.Node) int64 {
 		unmeasured = 50 // they take some megabytes while idle, and 150 MiB if all work
 		share      = 4  // the rest is for the buffer pool, and for statements that need more than usual
 	)
-	left := model.MemoryLeft(n)
+	left := n.MemoryLeft()
 	switch {
 	case !left.Known:
 		return unmeasured

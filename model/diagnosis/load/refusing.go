@@ -80,7 +80,7 @@ func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 	for _, pool := range pools[:min(len(pools), 3)] {
 		f.Evidence = append(f.Evidence, pool.Draft(n))
 	}
-	_, whole := model.ByAccount(n)
+	_, whole := n.ClientsByAccount()
 	if n.Sample.Processes.Left > 0 {
 		v.Want(n, model.SubjectByAccount)
 		if !whole {
@@ -114,7 +114,7 @@ const peakAdvice = "The connections are in use, as at a peak of traffic. Raise m
 func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Pool) {
 	const slow = time.Second
 	many := func(copies int) bool { return 3*int64(copies) > pool.Connections }
-	if q := rule.HotRow(v, n); q != nil && many(int(q.Clients)) {
+	if q := v.HotRow(n); q != nil && many(int(q.Clients)) {
 		rule.OfferKills(f, n, sqltext.Normalise(q.Example.Query))
 		return
 	}

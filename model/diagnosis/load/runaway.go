@@ -50,7 +50,7 @@ func pilesUp(v *rule.View, n *model.Node, copies []*model.Process) bool {
 			slow++
 		}
 	}
-	cores := model.Cores(n)
+	cores := n.Cores()
 	if slow < leastCopies || float64(slow) <= cores {
 		return false
 	}
@@ -78,7 +78,7 @@ func awaitCores(v *rule.View, n *model.Node) {
 
 // computes leaves out waits, and the work that other rules report.
 func computes(n *model.Node, p *model.Process) bool {
-	atWork := threads.Works(p.State) || model.Evaluates(p)
+	atWork := threads.Works(p.State) || p.Evaluates()
 	if !atWork || threads.Dumps(p) || threads.RunsDDL(p) {
 		return false
 	}
@@ -129,7 +129,7 @@ func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) 
 		return f
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(n, "copies", humanize.Int(int64(len(copies)))))
-	has := model.Cores(n)
+	has := n.Cores()
 	if has == 0 {
 		awaitCores(v, n)
 	}

@@ -179,7 +179,7 @@ func silentCause(v *rule.View, n *model.Node) *model.Finding {
 }
 
 func linkCause(v *rule.View) *model.Finding {
-	b := rule.NetworkTroubled(v)
+	b := v.NetworkTroubled()
 	fault, clause := b.Fault(v)
 	return &model.Finding{
 		Cause: model.CauseNetwork, Title: clause, Nodes: b.Nodes, Why: fault.Why, Evidence: b.Evidence,

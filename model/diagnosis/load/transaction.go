@@ -38,7 +38,7 @@ func clientTransactions(n *model.Node) iter.Seq[openTrx] {
 			return
 		}
 		since := n.Sample.At.Sub(t.At)
-		process := model.ProcessFinder(n, len(t.Rows))
+		process := n.ProcessFinder(len(t.Rows))
 		for _, row := range t.Rows {
 			p := process(row.Thread)
 			if p == nil || p.System() || since > p.Time+n.Sample.Processes.Age+time.Second {

@@ -59,7 +59,7 @@ func blameKnown(f *model.Finding, n *model.Node, lock *stall.Lock, what string) 
 	f.Title = fmt.Sprintf("%s on %s holds a lock blocking %s", name(h.ID, sessions), n.Name, what)
 	f.Evidence = []model.Evidence{rule.Reported(n, "holds the lock", describeOwner(h))}
 	f.Advice = advise(n, h, sessions)
-	if model.OrdersKills(n) {
+	if n.OrdersKills() {
 		f.Advice = append(f.Advice, step.Step{Text: orderedKillAdvice})
 	}
 	offerKill(f, n, h.ID, sessions)

@@ -76,7 +76,7 @@ func Latency(v *rule.View) []model.Finding {
 
 // nameDelay ends the title with what the commits wait for, and sets the cause.
 func nameDelay(v *rule.View, f *model.Finding) {
-	if slices.ContainsFunc(v.NodesOf(f.Nodes), func(n *model.Node) bool { return rule.NetworkShown(v, n) }) {
+	if slices.ContainsFunc(v.NodesOf(f.Nodes), func(n *model.Node) bool { return v.NetworkShown(n) }) {
 		f.Title, f.Cause = f.Title+"the network", model.CauseNetwork
 		return
 	}

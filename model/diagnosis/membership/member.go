@@ -252,7 +252,7 @@ func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 		"If only new connections fail, its old clients still work."
 	const noRestart = "Do not restart it before you know the cause: it may still serve clients."
 	f.Do = []string{noRestart, useRecovery}
-	switch bad := rule.NetworkTroubled(v); {
+	switch bad := v.NetworkTroubled(); {
 	case bad != nil && (bad.Shared == n.ID || (len(bad.Links) == 1 && bad.Links[0].Joins(n.ID))):
 		f.Title, f.Do = n.Name+" does not answer, but is still a member", []string{noRestart}
 		blameLinks(v, f, bad)
@@ -334,7 +334,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	}
 }
 
-func primaryNames(v *rule.View) string { return v.JoinNames(model.PrimaryIDs(v.Snapshot)) }
+func primaryNames(v *rule.View) string { return v.JoinNames(v.Snapshot.PrimaryIDs()) }
 
 // likelyDonor returns the name of a member in state Donor that is not known to be desynced manually, or "".
 func likelyDonor(v *rule.View, joiner *model.Node) string {

@@ -30,7 +30,7 @@ var peerLinkRules = []rule.Rule{
 func capitalized(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
 func findTroubledLinks(v *rule.View) []model.Finding {
-	b := rule.NetworkTroubled(v)
+	b := v.NetworkTroubled()
 	if b == nil {
 		return nil
 	}
@@ -42,7 +42,7 @@ func findTroubledLinks(v *rule.View) []model.Finding {
 }
 
 func findLinksDown(v *rule.View) []model.Finding {
-	b := rule.NetworkDown(v)
+	b := v.NetworkDown()
 	if b == nil {
 		return nil
 	}
@@ -61,12 +61,12 @@ func findLinksDown(v *rule.View) []model.Finding {
 	if len(relays) > 2 {
 		f.Title += ": other members relay"
 	} else if relays != nil {
-		f.Title += ": " + humanize.Or(model.MemberNames(v.Snapshot, relays...)) + " relays"
+		f.Title += ": " + humanize.Or(v.Snapshot.MemberNames(relays...)) + " relays"
 	}
 	if c := v.SolePrimary(); c != nil && c.Quorum != nil {
 		needed := slices.DeleteFunc(relays, func(id string) bool { return c.Quorum.RelaysFor(id) == nil })
 		if len(needed) > 0 {
-			names := humanize.Or(model.MemberNames(v.Snapshot, needed...))
+			names := humanize.Or(v.Snapshot.MemberNames(needed...))
 			f.Do = []string{"Do not stop or restart " + names + " until this is fixed."}
 		}
 	}
@@ -81,10 +81,10 @@ func withLinks(find func(*rule.View) []model.Finding) func(*rule.View) []model.F
 		found := find(v)
 		for i := range found {
 			f := &found[i]
-			if b := rule.NetworkCut(v); b != nil {
+			if b := v.NetworkCut(); b != nil {
 				f.Evidence = append(f.Evidence, b.Evidence...)
 			}
-			blameLinks(v, f, rule.NetworkTroubled(v))
+			blameLinks(v, f, v.NetworkTroubled())
 		}
 		return found
 	}

@@ -108,7 +108,7 @@ func findPartition(v *rule.View) []model.Finding {
 	if len(cut) == 0 || !v.AnyPrimary() {
 		return nil
 	}
-	inside := model.PrimaryIDs(v.Snapshot)
+	inside := v.Snapshot.PrimaryIDs()
 	names, rest := humanize.Some(v.SortedNames(cut)), v.JoinNames(inside)
 	if len(inside) > readableNames {
 		rest = "the other " + humanize.Count(len(inside), "node")

@@ -74,7 +74,7 @@ func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 			from := s.SourceOf(&l)
 			return l.Running() && from != nil && s.LinkFrom(from, r) == nil && writableUpstream(s, from, n, r)
 		}
-		if (n.InGroup() && model.LogsApplied(n) == model.Off) || slices.ContainsFunc(n.Links(), relayed) {
+		if (n.InGroup() && n.LogsApplied() == model.Off) || slices.ContainsFunc(n.Links(), relayed) {
 			names = append(names, r.Name)
 		}
 	}

@@ -17,20 +17,20 @@ type NetworkBlame struct {
 
 // NetworkDown returns the links that others have to stand in for, or nil. A member that does not answer and that nobody
 // reaches may well be dead, and one in another component is the subject of other findings.
-func NetworkDown(v *View) *NetworkBlame {
+func (v *View) NetworkDown() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool {
-		inside := model.ComponentOf(v.Snapshot, l.Ends[0]) == model.ComponentOf(v.Snapshot, l.Ends[1])
+		inside := v.Snapshot.ComponentOf(l.Ends[0]) == v.Snapshot.ComponentOf(l.Ends[1])
 		return l.State == model.PeerRelayed || (l.State == model.PeerCut && inside && answer(v, l))
 	})
 }
 
 // NetworkCut returns the links between components, or nil.
-func NetworkCut(v *View) *NetworkBlame {
+func (v *View) NetworkCut() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool { return l.State == model.PeerCut && answer(v, l) })
 }
 
 // NetworkTroubled returns the links that lose or delay packets, or nil. One to a host that has just lost power stalls too.
-func NetworkTroubled(v *View) *NetworkBlame {
+func (v *View) NetworkTroubled() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool {
 		return l.State == model.PeerTroubled && (l.Fault != model.PeerStalled || answer(v, l))
 	})
@@ -69,13 +69,13 @@ func (b *NetworkBlame) Subject(v *View) string {
 	names := make([]string, 0, len(b.Links))
 	for _, l := range b.Links {
 		others := slices.DeleteFunc(l.Ends[:], func(id string) bool { return id == b.Shared })
-		names = append(names, humanize.And(model.MemberNames(v.Snapshot, others...)))
+		names = append(names, humanize.And(v.Snapshot.MemberNames(others...)))
 	}
 	switch {
 	case len(b.Links) == 1:
 		return "the link between " + names[0]
 	case b.Shared != "":
-		return "the links of " + model.MemberNames(v.Snapshot, b.Shared)[0] + " to " + humanize.Some(names)
+		return "the links of " + v.Snapshot.MemberNames(b.Shared)[0] + " to " + humanize.Some(names)
 	case len(b.Links) == 2:
 		return "the links between " + names[0] + " and between " + names[1]
 	}

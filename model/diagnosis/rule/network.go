@@ -11,7 +11,7 @@ import (
 
 // NetworkShown reports whether the network is what delays a node's messages: even the fastest is slow, which a busy peer does
 // not cause, or the hosts of all members show CPU to spare.
-func NetworkShown(v *View, n *model.Node) bool {
+func (v *View) NetworkShown(n *model.Node) bool {
 	const distant = 0.02 // seconds
 	if v.Past.Node(n.ID).Delivery.Last.Min >= distant {
 		return true

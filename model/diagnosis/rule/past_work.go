@@ -99,7 +99,7 @@ func glimpseOf(s *model.Sample, states workStates, room []running) Glimpse {
 	for i := range active {
 		switch p := &rows[i]; {
 		case p.Query == "" || threads.OwnThread(p, s):
-		case !states.works(p.State) && !model.Evaluates(p):
+		case !states.works(p.State) && !p.Evaluates():
 			g.Waiting++
 		case locked > 0 && MayLockRows(p):
 			locked--

@@ -25,7 +25,7 @@ type Pool struct {
 // Pools returns a reachable node's client connections by account, the largest first.
 func Pools(n *model.Node) []Pool {
 	var out []Pool //nolint:prealloc // nil if there are none
-	counts, _ := model.ByAccount(n)
+	counts, _ := n.ClientsByAccount()
 	for user, c := range counts {
 		out = append(out, Pool{User: user, Connections: c.Connections, Idle: c.Connections - c.Running})
 	}
@@ -45,7 +45,7 @@ func (p Pool) Evidence(n *model.Node) model.Evidence {
 // Draft is Evidence for a finding; see package mark.
 func (p Pool) Draft(n *model.Node) model.Evidence {
 	text := fmt.Sprintf("%s has %d, %d of them idle", mark.User(p.User), p.Connections, p.Idle)
-	if _, whole := model.ByAccount(n); !whole {
+	if _, whole := n.ClientsByAccount(); !whole {
 		text += fmt.Sprintf(", among the %d threads that were read", len(n.Sample.Processes.Rows))
 	}
 	return Reported(n, "connections", text)

@@ -77,13 +77,13 @@ func IsCostly(n *model.Node, longest time.Duration, working float64) bool {
 	if calls := n.Rates.Questions.V; calls > 0 && n.Usage().RowsRead.V >= longRange*calls {
 		return true
 	}
-	share := min(cmp.Or(model.Cores(n), 1)/working, 1)
+	share := min(cmp.Or(n.Cores(), 1)/working, 1)
 	return longest.Seconds()*share >= slow.Seconds()
 }
 
 // HotRow returns a node's queue for rows if it moves, and else nil. Each client then holds the row for a moment, and
 // none of them is to blame.
-func HotRow(v *View, n *model.Node) *Queue {
+func (v *View) HotRow(n *model.Node) *Queue {
 	if n.Status().RowLockWaits.V == 0 {
 		return nil
 	}

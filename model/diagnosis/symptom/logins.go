@@ -22,7 +22,7 @@ var refusedLogins = measures{
 	}},
 }
 
-func refused(s *model.Sample, c *model.Counts) int64 { return model.RefusedLogins(s, c) }
+func refused(s *model.Sample, c *model.Counts) int64 { return s.RefusedLogins(c) }
 
 // refusals has the words for each reason, and what to look at.
 var refusals = map[model.Refusal]struct{ words, do string }{
@@ -157,7 +157,7 @@ func (r *refusal) findLimit(n *model.Node) {
 			}
 		}
 	}
-	if _, whole := model.ByAccount(n); !whole || len(pools) == 0 || limits != nil {
+	if _, whole := n.ClientsByAccount(); !whole || len(pools) == 0 || limits != nil {
 		return
 	}
 	r.evidence = append(r.evidence, pools[0].Draft(n), rule.Reported(n, "limits of accounts", "not readable in mysql.user"))

@@ -132,7 +132,7 @@ func findQueues(v *rule.View) []model.Finding {
 func offerForHotRow(v *rule.View, f *model.Finding) {
 	for _, id := range f.Nodes {
 		n := v.Snapshot.Whole().Node(id)
-		if q := rule.HotRow(v, n); q != nil && isReported(q) {
+		if q := v.HotRow(n); q != nil && isReported(q) {
 			form := sqltext.Normalise(q.Example.Query)
 			f.Title += ", in turn: " + mark.Statement(model.Printable(form, 80))
 			f.Evidence = append(f.Evidence, rule.Reported(n, "the queue moves", "each holder passes the row on at once"))

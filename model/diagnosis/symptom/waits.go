@@ -132,7 +132,7 @@ func stallsOf(v *rule.View, n *model.Node) []threads.Stall {
 		return nil
 	}
 	stalls := threads.Stalls(n, 0)
-	if q := rule.HotRow(v, n); q != nil && isReported(q) { // its holder is gone before anybody has read the name
+	if q := v.HotRow(n); q != nil && isReported(q) { // its holder is gone before anybody has read the name
 		return slices.DeleteFunc(stalls, func(s threads.Stall) bool {
 			return s.Lock == model.LockRow || (s.Lock == "" && s.State == q.Example.State)
 		})

@@ -18,7 +18,7 @@ func clusterFamilies() []family {
 		{
 			name:    "primary_components",
 			help:    "How many of those groups are Primary. A sound cluster has 1.",
-			collect: ofGroup(func(s *model.Snapshot) model.Real { return count(len(model.Primaries(s))) }),
+			collect: ofGroup(func(s *model.Snapshot) model.Real { return count(len(s.Primaries())) }),
 		},
 		{
 			name:    "split_brain",
@@ -61,7 +61,7 @@ func splitBrain(s *model.Snapshot) model.Real {
 		return truth(true)
 	}
 	mayBeApart := func(n *model.Node) bool { return judge.IsAway(n) && !n.Defunct() }
-	if s.Looking || len(model.Primaries(s)) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
+	if s.Looking || len(s.Primaries()) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
 		return model.Real{}
 	}
 	return truth(false)
