@@ -43,7 +43,7 @@ func sourceTexts(t *testing.T) (texts map[string]string, tests []string) {
 			for _, m := range testName.FindAllStringSubmatch(read(t, path), -1) {
 				tests = append(tests, m[1])
 			}
-		case !strings.HasPrefix(folder, "demo") && !strings.HasPrefix(folder, "internal/testkit"):
+		case !strings.HasPrefix(folder, "internal/demo") && !strings.HasPrefix(folder, "internal/testkit"):
 			texts[folder] += literals(read(t, path))
 		}
 		return err

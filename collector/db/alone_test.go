@@ -15,8 +15,6 @@ import (
 	"testing"
 )
 
-// This file has no code. Its test keeps quote, dial and privilege the only ones of their kind.
-
 const root = "../.."
 
 // Each of these jobs is done in one package. The other homes do something that only looks like it.
@@ -26,18 +24,15 @@ var reserved = []struct {
 	homes []string
 }{
 	{"quote", quotes, []string{"internal/quote/", "model/settings/snippets.go"}}, // YAML
-	{"dial", dials, []string{"collector/db/"}},
-	{"ask.Dial", func(f *ast.File, n ast.Node) bool { return uses(f, n, dialPackage, "Connect") }, []string{"collector/db/wire.go"}},
+	{"db.Dial", dials, []string{"collector/db/connect.go"}},
 	{"privilege.Parse", parsesGrants, []string{"collector/db/privilege/"}},
 }
-
-const dialPackage = "github.com/galeratop/galeratop/collector/db"
 
 func TestThereIsOneWayToTheServer(t *testing.T) {
 	files, parsed := token.NewFileSet(), 0
 	err := filepath.WalkDir(root, func(at string, _ fs.DirEntry, err error) error {
 		name := strings.TrimPrefix(filepath.ToSlash(at), root+"/")
-		exempt := within(name, "internal/testkit/", "demo/") || strings.HasSuffix(name, "_test.go")
+		exempt := within(name, "internal/testkit/", "internal/demo/") || strings.HasSuffix(name, "_test.go")
 		if err != nil || exempt || !strings.HasSuffix(name, ".go") {
 			return err
 		}
@@ -68,15 +63,14 @@ func TestASecondWayIsSeen(t *testing.T) {
 		`fmt.Sprintf("_utf8mb4 x'%x'", s)`:              "quote",
 		`"SELECT 1 FROM t WHERE a = '" + s + "'"`:       "quote",
 		`fmt.Sprintf("STOP SLAVE '%s'", s)`:             "quote",
-		`sql.Open("mysql", s)`:                          "dial",
-		`my.NewConnector(s)`:                            "dial",
-		`dial.Connect(ctx, s)`:                          "ask.Dial",
+		`sql.Open("mysql", s)`:                          "db.Dial",
+		`my.NewConnector(s)`:                            "db.Dial",
 		"regexp.MustCompile(`^GRANT (.*) ON `)":         "privilege.Parse",
 		`strings.CutPrefix(s, "GRANT ")`:                "privilege.Parse",
 		`"GRANT " + s + " ON *.*"`:                      "",
 		"strings.ReplaceAll(s, `'`, `'\\''`)":           "", // for a shell
 	} {
-		imports := `import ("database/sql"; "regexp"; "strings"; my "github.com/go-sql-driver/mysql"; "` + dialPackage + `")`
+		imports := `import ("database/sql"; "regexp"; "strings"; my "github.com/go-sql-driver/mysql")`
 		file, err := parser.ParseFile(token.NewFileSet(), "", "package p;"+imports+"; var _ = "+code, 0)
 		if err != nil {
 			t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 var (
 	readsSetting = regexp.MustCompile(`\b(?:Setting|Running|Variable|setting|variable)\((?:[\w.]+, )?"([a-z_0-9]+)"\)`)
-	ruleFolders  = []string{"diagnosis", "galera", "threads", "model/judge", "model", "collector/source"}
+	ruleFolders  = []string{"model", "collector/source"}
 )
 
 // A rule's own test gives it any setting, so only this one notices that no server is asked for it.

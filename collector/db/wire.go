@@ -138,7 +138,7 @@ func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
 		return w.relay, err
 	}
 	err := catchPanic(func() (err error) {
-		w.Conn, err = ConnectDriver(ctx, cfg)
+		w.Conn, err = logIn(ctx, cfg)
 		return err
 	})
 	return w, w.markHung(w.cause(err))

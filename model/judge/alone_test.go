@@ -21,16 +21,19 @@ var reserved = []struct {
 }{
 	{"judge.ReadOnly, Rejects or Closed", readsClosingSetting, nil},
 	{"judge.LagOf", limitsQueue, nil},
-	{"judge.StandingOf", selects("Listed"), []string{"model", "collector", "galera", "collector/preflight/gather"}},
-	{"Ruling.KeptSide", selects("Ongoing", "Sides.Kept"), []string{"apart"}},
-	{"Ruling.Kept", selects("WeightOf"), []string{"actions/nodes", "model/diagnosis/membership", "ui"}}, // they tell of quorum
+	{"judge.StandingOf", selects("Listed"), []string{
+		"model/.", "model/galera", "model/playbook", "collector/.", "collector/preflight/gather",
+	}},
+	{"Ruling.KeptSide", selects("Ongoing", "Sides.Kept"), []string{"collector/splitbrain"}},
+	// These tell of quorum.
+	{"Ruling.Kept", selects("WeightOf"), []string{"actions/nodes", "model/diagnosis/membership", "ui"}},
 }
 
 func TestNobodyElseDecides(t *testing.T) {
 	files, parsed := token.NewFileSet(), 0
 	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 		name := strings.TrimPrefix(filepath.ToSlash(path), root+"/")
-		exempt := within(name, "model/judge", "internal/testkit", "demo") || strings.HasSuffix(name, "_test.go")
+		exempt := within(name, "model/judge", "internal/testkit", "internal/demo") || strings.HasSuffix(name, "_test.go")
 		if err != nil || exempt || !strings.HasSuffix(name, ".go") {
 			return err
 		}
@@ -55,8 +58,11 @@ func TestNobodyElseDecides(t *testing.T) {
 	}
 }
 
+// within reports whether a file is below one of the folders. One that ends in "/." stands for its own files alone.
 func within(file string, dirs ...string) bool {
-	return slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
+	return slices.ContainsFunc(dirs, func(dir string) bool {
+		return strings.HasPrefix(file, dir+"/") || filepath.Dir(file)+"/." == dir
+	})
 }
 
 // selects matches x.Name, and for "Field.Name" also x.Field[i].Name.

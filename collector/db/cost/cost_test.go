@@ -17,7 +17,7 @@ func TestEverySourceThatWeReadIsListed(t *testing.T) {
 	source, found := regexp.MustCompile(`(?i:(FROM|JOIN) (information|performance)_schema)\.\w*[^\W_]\b`), 0
 	root := os.DirFS("../../..")
 	err := fs.WalkDir(root, ".", func(path string, d fs.DirEntry, err error) error {
-		if slices.Contains([]string{".git", "demo", "internal/testkit"}, path) && d.IsDir() {
+		if slices.Contains([]string{".git", "internal/demo", "internal/testkit"}, path) && d.IsDir() {
 			return fs.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
