@@ -19,13 +19,6 @@ type Acks struct {
 	read   atomic.Pointer[map[string][]diagnosis.Ack] // nil until the file has answered
 }
 
-// DefaultAcks returns the store shared by all consoles of this user.
-func DefaultAcks() *Acks {
-	var a Acks
-	a.File.Path = statefile.In(statefile.Dir(), statefile.Acks)
-	return &a
-}
-
 // Of returns the cluster's acknowledgements. If the file is unreadable it returns none, so every finding is shown.
 // While the disk hangs it returns what was read last.
 func (a *Acks) Of(s *model.Snapshot) []diagnosis.Ack {

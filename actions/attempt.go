@@ -81,12 +81,12 @@ func (a *Attempt) isRefutedBy(o *model.Outage, f host.Failure) bool {
 	case a.Elsewhere():
 		return o != nil && o.Refuted == a.Why.Cause && o.At.Equal(a.Why.At)
 	}
-	return f.Cause == errorlog.CauseGone
+	return f.Cause == model.CauseGone
 }
 
 // isOutdated reports whether a snapshot and a newer reading of the node's host disagree on whether the cause is gone.
 func isOutdated(o *model.Outage, name string, f host.Failure) bool {
-	return f.Text != "" && o.Witness == name && (o.Cause == errorlog.CauseGone) != (f.Cause == errorlog.CauseGone)
+	return f.Text != "" && o.Witness == name && (o.Cause == model.CauseGone) != (f.Cause == model.CauseGone)
 }
 
 // hasFullDisk reports whether the disk of the node with the evidence may be full now.
@@ -118,7 +118,7 @@ func (a *Attempt) Elsewhere() bool { return a.Why.Witness != "" && a.Why.Witness
 // Interrupted reports whether the server was ended from outside, without any error before.
 func (a *Attempt) Interrupted() bool {
 	return slices.Contains([]string{
-		errorlog.CauseKilled, errorlog.CauseStopped, errorlog.CauseSSTKilled, errorlog.CauseSSTEnded,
+		errorlog.CauseKilled, model.CauseStopped, errorlog.CauseSSTKilled, errorlog.CauseSSTEnded,
 	}, a.Why.Cause)
 }
 

@@ -32,15 +32,6 @@ type Audit struct {
 	console *auditConsole
 }
 
-// AuditPath returns the path of the log in the state directory.
-func AuditPath() (string, error) {
-	dir := statefile.Dir()
-	if dir == "" {
-		return "", statefile.ErrNoAudit
-	}
-	return filepath.Join(dir, statefile.Audit), nil
-}
-
 // AuditLine is one line of the log.
 type AuditLine struct {
 	Version int           `json:"v"`

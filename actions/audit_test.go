@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 // loggedRun returns the minimal run that the audit log needs.
@@ -148,8 +150,8 @@ func TestTheAuditLogIsKeptWithTheUsersState(t *testing.T) {
 		"/var/state": "/var/state/galeratop/audit.jsonl",
 	} {
 		t.Setenv("XDG_STATE_HOME", state)
-		if got, err := AuditPath(); err != nil || got != want {
-			t.Errorf("%q: %s, %v", state, got, err)
+		if got := statefile.In(statefile.Dir(), statefile.Audit); got != want {
+			t.Errorf("%q: got %s, want %s", state, got, want)
 		}
 	}
 }

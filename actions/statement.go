@@ -8,7 +8,6 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -23,17 +22,10 @@ const (
 	errNotReady  = 1047 // ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for application use"
 )
 
-// DirtyReads lets a session act on a node outside a Primary Component; it needs
-// no privilege.
-const DirtyReads = db.DirtyReads
-
 // RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
 func RejectsQueries(n *model.Node) bool {
 	return n.Status().Ready == model.Off || (n.Up() && judge.Rejects(n))
 }
-
-// Quoted returns a string literal that is safe in any sql_mode, for a place that takes an expression.
-func Quoted(value string) string { return quote.Literal(value) }
 
 // Prepare runs a statement that sets up the session, and repeats it after a reconnect.
 func (l *Link) Prepare(ctx context.Context, sql string) Outcome {

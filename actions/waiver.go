@@ -3,6 +3,7 @@ package actions
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -47,7 +48,7 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 	next.Declared = slices.Clone(p.Declared)
 	asked := p.Waivers()
 	for _, text := range words {
-		text = TypedAnswer(text)
+		text = strings.TrimSpace(text)
 		if !slices.ContainsFunc(asked, func(w Waiver) bool { return w.Words == text }) {
 			return nil, fmt.Errorf("%q is not a valid answer here", model.Printable(text, 80))
 		}
@@ -56,9 +57,7 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 	return Replan(s, session, &next), nil
 }
 
-func (p *Plan) declared(words string) bool {
-	return slices.ContainsFunc(p.Declared, func(text string) bool { return TypedAnswer(text) == words })
-}
+func (p *Plan) declared(words string) bool { return slices.Contains(p.Declared, words) }
 
 // Add appends a precondition, marking it Waived if all its phrases have been typed. It numbers those without a name.
 func (p *Plan) Add(c Check) {
@@ -74,3 +73,6 @@ func (p *Plan) Add(c Check) {
 	}
 	p.Checks = append(p.Checks, c)
 }
+
+// Fixed confirms that the cause of a failed start has been dealt with. Only another start can prove it.
+const Fixed = "fixed"

@@ -12,13 +12,6 @@ import (
 // LogNews returns the end of an error log at first, and then the lines that were added, with the zone of their times.
 type LogNews func(ctx context.Context) (text string, zone *time.Location, err error)
 
-// looker is the type of Options.FollowUps.
-type looker interface {
-	Due(s *model.Snapshot, n *model.Node) model.Checks
-	Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks model.Checks) model.Found
-	Traced(n *model.Node, now time.Time) *model.ClientErrors
-}
-
 // allSources returns Options.Sources, followed by those that the other options stand for.
 func (a *assembler) allSources() []source.Source {
 	o := &a.c.options

@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/member"
 )
 
 // Options configures a Collector.
@@ -55,7 +56,7 @@ type Options struct {
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *splitbrain.Store
 	// Identify asks the host at a node's address who it is, and whom its files list. It is optional.
-	Identify func(ctx context.Context, n *model.Node) (*access.Identity, error)
+	Identify func(ctx context.Context, n *model.Node) (*member.Identity, error)
 	// Log reads the error log on a node's host; nil without host access.
 	Log func(ctx context.Context, n *model.Node) (*splitbrain.Log, error)
 	// Size returns the size of a node's data directory in bytes; nil without host access.
@@ -68,10 +69,6 @@ type Options struct {
 	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
 	// Sources are read beside those that the other options stand for.
 	Sources []source.Source
-	// FollowUps could be set only by galeratop itself.
-	//
-	// Deprecated: it has no effect. Those checks are among the Sources.
-	FollowUps looker
 	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
 	// NextStart asks a node's host what its next start would do, after each call of Manager; nil without host access.

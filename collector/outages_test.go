@@ -26,8 +26,8 @@ func TestTheCauseFollowsEachAttemptWhileANodeStaysDown(t *testing.T) {
 		names := func(cause string) func(*model.Snapshot) bool {
 			return func(s *model.Snapshot) bool { return len(s.Outages) == 1 && s.Outages[0].Cause == cause && !s.Looking }
 		}
-		w.within(10, "the first cause", names(errorlog.CauseOptions))
+		w.within(10, "the first cause", names(model.CauseOptions))
 		lastError.Store(new("No space left on device"))
-		w.within(10, "the second cause", names(errorlog.CauseSpace))
+		w.within(10, "the second cause", names(model.CauseSpace))
 	})
 }

@@ -157,7 +157,7 @@ func (p *poller) readStatus(ctx context.Context, s *db.Session, needed model.Sub
 	ctx, done := p.withPatience(ctx, s.Server.UUID)
 	defer done()
 	sample := &model.Sample{Server: s.Server}
-	if err := s.AskStatusWith(ctx, sample, needed); err != nil {
+	if err := s.AskStatus(ctx, sample, needed); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	sample.OwnQuestions = s.Sent()

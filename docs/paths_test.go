@@ -7,8 +7,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/galeratop/galeratop/ui/config"
 )
 
 // manualPath matches a path into the manual, but not the end of a URL or of another project's path.
@@ -24,11 +22,6 @@ func TestEveryPathIntoTheManualExists(t *testing.T) {
 			return filepath.SkipDir
 		case !entry.Type().IsRegular():
 			return nil
-		}
-		// Its constant is as released: what counts is the file that users get.
-		if path == "../ui/config/sample_text.go" {
-			path = t.TempDir() + "/config.toml"
-			must(t, config.WriteSample(path))
 		}
 		for _, named := range manualPaths(read(t, path)) {
 			found++

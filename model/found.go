@@ -4,9 +4,6 @@ import "time"
 
 // This file has what the checks of collector/source find. The diagnosis puts it into words.
 
-// Checks is part of the released type of collector.Options.FollowUps.
-type Checks uint8
-
 // Found is what the checks have found on one node. Readings say which of them could not tell. Of the fields that are
 // not recorded, findings carry what matters.
 type Found struct {

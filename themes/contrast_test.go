@@ -80,7 +80,7 @@ func TestTextCanBeReadAndStatesDiffer(t *testing.T) {
 			continue // the next test has their palettes and backgrounds
 		}
 		sees := func(r Role) (front, back linear) {
-			s := theme.Style(r)
+			s := theme.styles[r]
 			front, back = lightOf(backgrounds[!theme.Light]), lightOf(backgrounds[theme.Light])
 			if s.Foreground != nil {
 				front = lightOf(s.Foreground)
@@ -99,7 +99,7 @@ func TestTextCanBeReadAndStatesDiffer(t *testing.T) {
 		states := map[string]linear{}
 		for _, r := range []Role{OK, Warn, Crit} {
 			front, back := sees(r)
-			if states[roleNames[r]] = front; theme.Style(r).Background != nil {
+			if states[roleNames[r]] = front; theme.styles[r].Background != nil {
 				states[roleNames[r]] = back
 			}
 		}
@@ -148,7 +148,7 @@ func TestEveryRoleCanBeReadOnAnUnknownBackgroundAndInSixteenColours(t *testing.T
 	grounds := map[*Theme][]uint8{neutral: both, neutral.InSixteenColours(): both, dark.InSixteenColours(): {0}}
 	for theme, greys := range grounds {
 		for r := range roles {
-			s, least := theme.Style(r), 4.0 // no colour has more than 4.6 on both black and white
+			s, least := theme.styles[r], 4.0 // no colour has more than 4.6 on both black and white
 			if isFill := r == Border || r == Graph || r >= GraphWrites; isFill {
 				least = 1.9
 			}
@@ -170,7 +170,7 @@ func TestEveryRoleCanBeReadOnAnUnknownBackgroundAndInSixteenColours(t *testing.T
 
 func TestAFileWithOneColourForGraphsKeepsIt(t *testing.T) {
 	theme, err := Parse("dark.toml", []byte("[roles]\ngraph = 75"))
-	if err != nil || theme.Style(GraphWrites) != theme.Style(Graph) || theme.InSixteenColours() != theme {
+	if err != nil || theme.styles[GraphWrites] != theme.styles[Graph] || theme.InSixteenColours() != theme {
 		t.Error(theme, err)
 	}
 }

@@ -37,11 +37,11 @@ func TestAThemeIsReadFromAPath(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := theme.Style(Warn)
+	s := theme.styles[Warn]
 	if theme.Name != "mine" || s.Foreground == nil || s.Background == nil || !s.Bold || !s.Underline || s.Dim {
 		t.Errorf("got %q %+v", theme.Name, s)
 	}
-	if !theme.Style(Selection).Reverse {
+	if !theme.styles[Selection].Reverse {
 		t.Error("a theme without selection must still show the cursor")
 	}
 }

@@ -59,6 +59,3 @@ type Theme struct {
 	styles  [roles]Style
 	builtIn bool
 }
-
-// Style returns the style of a role.
-func (t *Theme) Style(r Role) Style { return t.styles[r] }

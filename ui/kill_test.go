@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/statements"
 )
 
@@ -38,7 +39,7 @@ func TestAKeyThatWasTypedAheadConfirmsNothing(t *testing.T) {
 	onKill(t, steady(), console.Options{ConfirmDelay: console.ConfirmDelay}, 120, 30, func(s *screen, r *fakeRunner) {
 		toQueries(s)
 		s.keys.ch <- []byte("xy")
-		s.settle().Has("Run this?", console.TooEarly)
+		s.settle().Has("Run this?", draw.TooEarly)
 		if got := r.ran(); len(got) > 0 {
 			t.Errorf("ran %q", got)
 		}

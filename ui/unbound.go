@@ -10,12 +10,6 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// movedKeys has, by pane and former key, what is now on another key.
-var movedKeys = map[[2]string]struct{ what, key string }{
-	{"Locks", "d"}:  {"deadlocks", "D"},
-	{"Health", "c"}: {"check schemas", "E"},
-}
-
 // leaveForPane closes the open view if the key is that of a pane, and shows that pane.
 func (s *shell) leaveForPane(k tea.KeyPressMsg) bool {
 	i := slices.IndexFunc(registry, func(r entry) bool { return r.key == k.String() })
@@ -36,15 +30,10 @@ func (s *shell) unbound(k tea.KeyPressMsg) {
 }
 
 func (s *shell) whereKeyWorks(key string) string {
-	moved, isMoved := movedKeys[[2]string{s.Names[s.Current], key}]
 	panes := s.panesWith(key)
 	switch {
 	case binds(s.actions(), key):
 		return "not in this view; press Esc first"
-	case isMoved && binds(s.userKeys(), moved.key):
-		return "type :" + moved.what + " (its key is now " + moved.key + ", which runs your command)"
-	case isMoved && binds(s.actions(), moved.key):
-		return `the key for "` + moved.what + `" is now ` + moved.key
 	case key == "F":
 		return "adds an advised index: press e on a statement first"
 	case len(panes) > 0:

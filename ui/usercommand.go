@@ -156,7 +156,7 @@ func (m *confirmUserMode) Body(s *console.Console, width, height int) []string {
 		p.Verbatim(s.Line(3), s.St.Text, word)
 	}
 	if m.Early {
-		question.Note(s.St.Notice, console.TooEarly)
+		question.Note(s.St.Notice, draw.TooEarly)
 	}
 	question.Banner(s.St.Alert, draw.YesOrNo("Run this?", "runs it"))
 	words := m.WindowWithMore(&s.Env, p.Lines(), b.Width, max(1, b.Height-head.Height()-question.Height()))

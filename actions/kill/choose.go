@@ -88,7 +88,7 @@ func closeUnless(why reason) (ending, reason) {
 
 func (v *Survey) sparesStatement(t *thread) reason {
 	switch {
-	case v.Table != "" && threads.Dumps(t.Process):
+	case v.Table != "" && threads.DumpsRows(t.Process):
 		return protected
 	case v.Table != "" && t.Time < LeastSlow:
 		return quick

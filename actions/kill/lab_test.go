@@ -12,6 +12,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -246,7 +247,7 @@ func outsidePrimary(t *testing.T, c *cluster.Cluster) {
 		return t.ID == id && t.Node.Name == lonely.Name && t.Active() && t.Node.Status().Ready == model.Off
 	})
 	p := plan(console, Connection, thread.Key())
-	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads {
+	if len(p.Steps) != 2 || p.Steps[0].Text != db.DirtyReads {
 		t.Errorf("%s", actiontest.PlanText(p))
 	}
 	if result, _ := console.RunPlan(p); result.Stage != actions.Done {

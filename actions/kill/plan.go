@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -237,7 +238,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 	}
 	if actions.RejectsQueries(n) {
 		k.plan.Steps = append(k.plan.Steps, actions.Step{
-			Node: n.ID, Name: n.Name, Text: actions.DirtyReads, Target: -1,
+			Node: n.ID, Name: n.Name, Text: db.DirtyReads, Target: -1,
 			About: why,
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
@@ -299,7 +300,7 @@ func TestAThreadOfADrainedNodeIsKilledWithDirtyReads(t *testing.T) {
 	w.Set(1, "wsrep_reject_queries", "ALL")
 	key := w.Thread(1, model.Process{ID: 7})
 	p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{key}, Connection)
-	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads ||
+	if len(p.Steps) != 2 || p.Steps[0].Text != db.DirtyReads ||
 		!strings.Contains(p.Steps[0].About, "rejects clients") {
 		t.Errorf("%s", actiontest.PlanText(p))
 	}

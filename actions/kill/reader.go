@@ -94,7 +94,7 @@ func (r *reader) connect(ctx context.Context) (err error) {
 	case !r.session.Server.CanSeeAll && !r.picked:
 		return errOwnThreadsOnly
 	case actions.RejectsQueries(r.node):
-		return r.session.Exec(ctx, actions.DirtyReads)
+		return r.session.Exec(ctx, db.DirtyReads)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -118,7 +119,7 @@ func TestAConnectionOfANodeOutsideThePrimaryComponentIsKilled(t *testing.T) {
 			return t.Node.Status().Ready == model.Off && t.User != sim.User() && threads.Protected(t.Process, t.Node.Sample) == ""
 		})
 		p := plan(c, Connection, thread.Key())
-		if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads {
+		if len(p.Steps) != 2 || p.Steps[0].Text != db.DirtyReads {
 			t.Fatalf("%s", actiontest.PlanText(p))
 		}
 		if result, _ := c.RunPlan(p); result.Stage != actions.Done {

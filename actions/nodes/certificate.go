@@ -16,11 +16,6 @@ func CertificatesLast(c *Case) actions.Check {
 	return certificatesValid(c, c.At.Add(rejoinTime), "has expired, or will within minutes")
 }
 
-// CertificatesValid requires that no member's certificate keeps a node from joining now.
-//
-// Deprecated: The plans check that themselves.
-func CertificatesValid(c *Case) actions.Check { return certificatesValid(c, c.At, "has expired") }
-
 func certificatesValid(c *Case, at time.Time, ended string) actions.Check {
 	const text = "no group certificate has expired, as far as known"
 	if expired := galera.ExpiredMembers(c.Snapshot, at); expired != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/traffic"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -251,7 +252,7 @@ func (c *Case) steps(subject *nodeSubject) []actions.Step {
 		}
 		if isShutdown(t) && actions.RejectsQueries(n) {
 			out = append(out, actions.Step{
-				Node: n.ID, Name: n.Name, Text: actions.DirtyReads, Target: -1,
+				Node: n.ID, Name: n.Name, Text: db.DirtyReads, Target: -1,
 				About: n.Name + " refuses statements now, even SHUTDOWN. This lets the session run them.",
 			})
 		}

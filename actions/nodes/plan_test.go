@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -122,7 +123,7 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		},
 		{
 			"stop", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelNode,
-			"db1: " + actions.DirtyReads + "; db1: SHUTDOWN", "The rest stays", "Start",
+			"db1: " + db.DirtyReads + "; db1: SHUTDOWN", "The rest stays", "Start",
 		},
 		{"make-primary", "", maria, actiontest.World.LoseQuorum, actions.LevelCluster, "db1: SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'", "becomes Primary", ""},
 		{"make-primary", "", maria, func(w actiontest.World) { w.LoseQuorum(); w.Set(1, "wsrep_provider_pc_bootstrap", "OFF") }, actions.LevelCluster, "db1: SET GLOBAL wsrep_provider_pc_bootstrap = ON", "", ""},

@@ -8,9 +8,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 // fault is what happens to a statement on its way to the server.
@@ -58,7 +59,7 @@ func (w *wiretap) statements() string {
 
 // changes reports whether a statement changes anything, even just its session.
 func changes(sql string) bool {
-	return strings.HasPrefix(sql, "SET GLOBAL") || sql == shutdown || sql == actions.DirtyReads
+	return strings.HasPrefix(sql, "SET GLOBAL") || sql == shutdown || sql == db.DirtyReads
 }
 
 // tapped is one connection.
@@ -77,7 +78,7 @@ func (t *tapped) Write(b []byte) (int, error) {
 	t.tap.mutex.Lock()
 	t.tap.sent = append(t.tap.sent, sql)
 	t.tap.mutex.Unlock()
-	if sql == actions.DirtyReads {
+	if sql == db.DirtyReads {
 		return t.Conn.Write(b)
 	}
 	switch t.pending = t.tap.decide(sql); t.pending {

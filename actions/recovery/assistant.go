@@ -121,7 +121,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if q == nil {
 		return errors.New("there is no question to answer here")
 	}
-	text = actions.TypedAnswer(text)
+	text = strings.TrimSpace(text)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if (q.Words == "" || text != q.Words) && !slices.Contains(q.Answers, text) {

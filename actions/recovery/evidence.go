@@ -8,7 +8,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
@@ -56,9 +55,6 @@ type Choices struct {
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
 	// They rejoin by SST only, no matter who is Primary later.
 	Losers []string
-	// Copy says by node ID whether to keep a copy of the data before an SST; absent means yes. An operator declines it
-	// through Words.
-	Copy map[string]bool
 	// Copied says by node ID when the data was copied for a pending SST.
 	Copied map[string]time.Time
 	// Way says by node ID how a node comes back if no log shows whether it wrote apart
@@ -106,11 +102,6 @@ const declarationTTL = time.Hour
 
 // declared reports whether the words were typed and are still valid.
 func (w *world) declared(words string) bool {
-	for id, keep := range w.Choices.Copy {
-		if n := w.Node(id); !keep && n != nil && words == service.DiscardWords(n.Name) {
-			return true
-		}
-	}
 	d, ok := w.Choices.Words[words]
 	if !ok || w.At.Sub(d.At) > declarationTTL {
 		return false

@@ -51,7 +51,7 @@ func TestAnUnexplainedStartFailureOffersSST(t *testing.T) {
 	expect(t, "hindered", w.next(), "stopped refused way: cannot-start (db3)", "it says why", quoted(waySST))
 	w.Choices.Way = map[string]string{"db3:3306": waySST}
 	expect(t, "replaced", w.next(), "apart act force-sst-copy db3")
-	w.Choices.Copy = map[string]bool{"db3:3306": false}
+	declinesCopy(w)
 	expect(t, "without a copy", w.next(), "apart act force-sst-anew db3", "it says why")
 }
 

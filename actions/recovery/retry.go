@@ -66,7 +66,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 
 // dataCauses may lie in the node's own files.
 var dataCauses = []string{
-	"", errorlog.CauseCorrupt, errorlog.CauseCrashed, errorlog.CauseFiles, "gcache", "tc-log", "system-tables", "same-uuid", "ist-broken",
+	"", errorlog.CauseCorrupt, errorlog.CauseCrashed, model.CauseFiles, "gcache", "tc-log", "system-tables", "same-uuid", "ist-broken",
 }
 
 func mayBeItsData(a *actions.Attempt) bool {
@@ -88,7 +88,7 @@ func attemptRows(n *node, a *actions.Attempt) []model.Evidence {
 		text += ", " + strconv.Itoa(why.Failures) + " times in a row"
 	}
 	what := "last start"
-	if why.Cause == errorlog.CauseAwayTooLong { // its server ran all along
+	if why.Cause == model.CauseAwayTooLong { // its server ran all along
 		what = "rejoin"
 	}
 	out := []model.Evidence{row(n.Name, what, text+": "+a.Cause())}

@@ -45,7 +45,8 @@ func TestTheCauseOfAFailedStartComesBeforeAnyOtherQuestion(t *testing.T) {
 func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 	const starts, late = "stopped act start db3", "stopped ask mended"
 	givenUp := func(w fixture) {
-		w.Choices.Losers, w.Choices.Copy = []string{"db3:3306"}, map[string]bool{"db3:3306": false}
+		w.Choices.Losers = []string{"db3:3306"}
+		declinesCopy(w)
 	}
 	beforeTheGroup := func(w fixture) { w.Snapshot.Outages[0].At = noon.Add(-5 * time.Hour) }
 	madeHere := func(w fixture) {
@@ -57,21 +58,21 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 		change                      func(fixture)
 		want                        string
 	}{
-		{"it did not find a group that was there", errorlog.CauseAlone, "db3", "", nil, asksMended},
-		{"there was no group then", errorlog.CauseAlone, "db3", "", beforeTheGroup, starts},
-		{"it was told to bootstrap", errorlog.CauseNotLast, "db3", "", nil, starts},
-		{"the same start has just failed so", errorlog.CauseNotLast, "db3", "", madeHere, late},
-		{"it was away too long", errorlog.CauseAwayTooLong, "db3", "db1", nil, starts},
-		{"the cause is gone", errorlog.CauseGone, "db3", "", madeHere, starts},
-		{"our guard refused it", errorlog.CauseStartPre, "db3", "", byOurGuard, starts},
-		{"the site's own command refused it", errorlog.CauseStartPre, "db3", "", nil, asksMended},
+		{"it did not find a group that was there", model.CauseAlone, "db3", "", nil, asksMended},
+		{"there was no group then", model.CauseAlone, "db3", "", beforeTheGroup, starts},
+		{"it was told to bootstrap", model.CauseNotLast, "db3", "", nil, starts},
+		{"the same start has just failed so", model.CauseNotLast, "db3", "", madeHere, late},
+		{"it was away too long", model.CauseAwayTooLong, "db3", "db1", nil, starts},
+		{"the cause is gone", model.CauseGone, "db3", "", madeHere, starts},
+		{"our guard refused it", model.CauseStartPre, "db3", "", byOurGuard, starts},
+		{"the site's own command refused it", model.CauseStartPre, "db3", "", nil, asksMended},
 		{"killed while it waited", errorlog.CauseKilled, "db3", "", nil, starts},
 		{"killed in its transfer", errorlog.CauseKilled, "db3", "db1", nil, late},
 		{"damaged data would be kept", errorlog.CauseCorrupt, "db3", "", nil, late},
 		{"damaged data is replaced", errorlog.CauseCorrupt, "db3", "", givenUp, "apart act force-sst db3"},
 		{"the donor's is damaged", errorlog.CauseCorrupt, "db1", "db1", givenUp, asksMended},
 		{"voted out", errorlog.CauseOutvoted, "db3", "db1", givenUp, "apart act force-sst db3"},
-		{"an SST corrects no option", errorlog.CauseOptions, "db3", "", givenUp, asksMended},
+		{"an SST corrects no option", model.CauseOptions, "db3", "", givenUp, asksMended},
 	} {
 		w := oneStopped()
 		w.read(3, 900)
@@ -88,16 +89,16 @@ func TestARememberedCauseHoldsUntilTheHostRefutesIt(t *testing.T) {
 	logged := model.Outage{Cause: errorlog.CausePort, Witness: "db3", Line: "Address already in use"}
 	struckAgain := logged
 	struckAgain.Refuted = logged.Cause
-	measured := model.Outage{Cause: errorlog.CauseSpace, Witness: "db3", File: "df of the data directory"}
+	measured := model.Outage{Cause: model.CauseSpace, Witness: "db3", File: "df of the data directory"}
 	for name, c := range map[string]struct {
 		remembered model.Outage
 		now        host.Cause
 		want       string
 	}{
 		"the port is still taken":     {logged, host.CausePort, errorlog.CausePort},
-		"the port is free":            {logged, errorlog.CauseGone, errorlog.CauseGone},
-		"it looked free at that time": {struckAgain, errorlog.CauseGone, errorlog.CausePort},
-		"the disk has room":           {measured, "", errorlog.CauseGone},
+		"the port is free":            {logged, model.CauseGone, model.CauseGone},
+		"it looked free at that time": {struckAgain, model.CauseGone, errorlog.CausePort},
+		"the disk has room":           {measured, "", model.CauseGone},
 	} {
 		w := oneStopped()
 		r := w.read(3, 900)
@@ -121,7 +122,7 @@ func TestMendedCountsForOneAttempt(t *testing.T) {
 	if err := a.Answer(a.Next(), "yes"); err == nil {
 		t.Error("any word is taken")
 	}
-	if err := a.Answer(a.Next(), service.Mended); err != nil {
+	if err := a.Answer(a.Next(), actions.Fixed); err != nil {
 		t.Fatal(err)
 	}
 	m := a.Next()

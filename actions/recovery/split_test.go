@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery/decide"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/model"
@@ -86,16 +87,15 @@ func TestASplitBrain(t *testing.T) {
 			[]string{copyMeans},
 		},
 		{
-			"never by IST", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": false} },
+			"never by IST", loserStopped(), declinesCopy,
 			"apart act force-sst db3",
 			[]string{noCopy},
 		},
 		{"never by IST, and the copy was made before", loserStopped(), func(t fixture) {
-			t.Choices.Copy, t.Choices.Copied = map[string]bool{"db3:3306": true}, map[string]time.Time{"db3:3306": noon.Add(time.Minute)}
+			t.Choices.Copied = map[string]time.Time{"db3:3306": noon.Add(time.Minute)}
 		}, "apart act force-sst db3", []string{"The earlier copy"}},
 		{
-			"never by IST, with a copy", loserStopped(),
-			func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3",
+			"never by IST, with a copy", loserStopped(), func(fixture) {}, "apart act force-sst-copy db3",
 			[]string{"The copy of its data keeps them"},
 		},
 		{
@@ -105,7 +105,7 @@ func TestASplitBrain(t *testing.T) {
 		},
 		{"its cached writes go too when it has no position any more", loserStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
-			t.Choices.Copy = map[string]bool{"db3:3306": false}
+			declinesCopy(t)
 		}, "apart act force-sst db3", nil},
 		{"the cause of its bootstrap is fixed first", loserStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
@@ -233,4 +233,8 @@ func TestAnEmptyAddressIsLocatedAndItsReplacementPrinted(t *testing.T) {
 		w.node(i).Sample.Slow.Variables = nil
 	}
 	expect(t, "located", w.next(), "held-up refused: would-bootstrap (db3)", place, address)
+}
+
+func declinesCopy(w fixture) {
+	w.Choices.Words = map[string]Declaration{service.DiscardWords("db3"): {At: w.Snapshot.At}}
 }

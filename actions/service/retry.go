@@ -16,9 +16,6 @@ import (
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
-// Mended is the former spelling of the answer "fixed", and is still accepted.
-const Mended = "mended"
-
 // CodeStartFailed refuses a start until "fixed" is typed.
 const CodeStartFailed = "start-failed"
 
@@ -28,11 +25,11 @@ const RetryRisk = "it fails the same way, which may cost a full SST"
 // The causes that a start cures by itself.
 var (
 	// A plan waits for the unit, and resets it.
-	curedByAnyStart = []string{errorlog.CauseNotLast, errorlog.CauseAfterBoot, errorlog.CauseStartLimit}
+	curedByAnyStart = []string{model.CauseNotLast, errorlog.CauseAfterBoot, errorlog.CauseStartLimit}
 	curedBySST      = []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "system-tables", "sst-leftovers"}
 	// A forced SST also removes gvwstate.dat, the gcache and, if need be, the files that the server cannot read.
 	curedByForcedSST = []string{errorlog.CauseCorrupt, errorlog.CauseRows, "gcache", "tc-log", "same-uuid"}
-	foundNobody      = []string{errorlog.CauseAlone, "unresolved"}
+	foundNobody      = []string{model.CauseAlone, "unresolved"}
 	// A bootstrap needs no other node.
 	groupCauses = slices.Concat(foundNobody, []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "provider-version"})
 )
@@ -41,11 +38,11 @@ var (
 var ownGuard = regexp.MustCompile(`\bpreflight\b.* --guard\b`)
 
 func isRefusedByOurGuard(a *actions.Attempt) bool {
-	return a.Why.Cause == errorlog.CauseStartPre && ownGuard.MatchString(a.Why.Line)
+	return a.Why.Cause == model.CauseStartPre && ownGuard.MatchString(a.Why.Line)
 }
 
 func lacksSystemSchema(a *actions.Attempt) bool {
-	return a.Why.Cause == errorlog.CauseStartPre && strings.Contains(a.Why.Line, errorlog.PrepareDataDir)
+	return a.Why.Cause == model.CauseStartPre && strings.Contains(a.Why.Line, errorlog.PrepareDataDir)
 }
 
 // Unmended returns the failed start that an order would only repeat; nil if there is none, or the order cures it.

@@ -127,7 +127,6 @@ const (
 	NeedPosition Need = "position"
 	NeedWords    Need = "words"  // the user types a phrase to declare something
 	NeedSide     Need = "side"   // the user names a node on the side to keep
-	NeedCopy     Need = "copy"   // no longer asked: a copy is kept unless words decline it
 	NeedGo       Need = "go"     // start, resume or end a procedure
 	NeedTransfer Need = "way"    // sst or ist: how a node comes back if no log shows where it was
 	NeedMended   Need = "mended" // the user says that what made a start fail is dealt with, or takes another of Answers

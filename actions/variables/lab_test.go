@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -223,7 +224,7 @@ func differingSettings(t *testing.T, c *cluster.Cluster) {
 		if n := c.Node(planted[i].node); strings.Contains(planted[i].name, ".") {
 			before[i], _ = model.ProviderOption(actiontest.Scalar(t, n, "SELECT @@wsrep_provider_options"), planted[i].name)
 		} else if before[i] = actiontest.Scalar(t, n, "SELECT @@GLOBAL."+planted[i].name); !numeralForm.MatchString(before[i]) {
-			before[i] = actions.Quoted(before[i])
+			before[i] = quote.Literal(before[i])
 		}
 	}
 	plant(t, c, func(i int) string { return planted[i].value })

@@ -159,16 +159,8 @@ type countsMemory struct {
 	inDoubt bool
 }
 
-// AskStatus reads the status, and the counters if they are due. The sample gets the newest counts either way. It gets
-// the usage along with the counters.
-//
-// Deprecated: Use AskStatusWith.
-func (s *Session) AskStatus(ctx context.Context, sample *model.Sample) error {
-	return s.AskStatusWith(ctx, sample, 0)
-}
-
-// AskStatusWith is AskStatus, and reads the usage in any case if that is among the subjects.
-func (s *Session) AskStatusWith(ctx context.Context, sample *model.Sample, subjects model.Subject) error {
+// AskStatus is AskStatus, and reads the usage in any case if that is among the subjects.
+func (s *Session) AskStatus(ctx context.Context, sample *model.Sample, subjects model.Subject) error {
 	if err := s.askStatus(ctx, sample, subjects); err != nil {
 		return err
 	}

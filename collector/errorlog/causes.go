@@ -79,31 +79,21 @@ const (
 // The causes that other code tells apart.
 const (
 	CauseOwner    = "owner"
-	CauseOptions  = model.CauseOptions
 	CausePort     = "port"
-	CauseSpace    = model.CauseSpace
 	CauseMemory   = "memory"
 	CauseLocked   = "locked"
 	CauseLibrary  = "library"
 	CauseKeys     = "keys"
 	CauseCorrupt  = "corrupt"
-	CauseAlone    = model.CauseAlone
-	CauseFiles    = model.CauseFiles
-	CauseProgram  = model.CauseProgram
-	CauseNotLast  = model.CauseNotLast
 	CauseAhead    = "ahead"
 	CauseOutvoted = "outvoted"
 	CauseConflict = "conflicting-primaries"
 	CauseRows     = "rows-differ"
-	CauseOOM      = model.CauseOOM
 	CauseTimeout  = "start-timeout"
 	CauseCrashed  = "crashed"
 	CauseKilled   = "killed"
 	CauseOwnKill  = "own-kill"
-	CauseStopped  = model.CauseStopped
 
-	CauseAwayTooLong  = model.CauseAwayTooLong
-	CauseGone         = model.CauseGone
 	CauseDonorLeft    = "donor-left"
 	CauseSSTEnded     = "sst-ended"
 	CauseSSTKilled    = "sst-killed"

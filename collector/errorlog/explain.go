@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // Reason is why a run failed or ended. It is zero if nothing tells.
@@ -57,7 +59,7 @@ func Explain(node string, run *Run, others map[string][]Event) Reason {
 func reasonOf(node string, run *Run, others map[string][]Event) Reason {
 	ending := Reason{Node: node, Line: Line{At: run.Last}}
 	if run.Joined && run.End == EndStopped {
-		ending.Cause = CauseByID(CauseStopped)
+		ending.Cause = CauseByID(model.CauseStopped)
 		return ending
 	}
 	own, group := ownReasons(node, run, others[node])
@@ -78,7 +80,7 @@ func reasonOf(node string, run *Run, others map[string][]Event) Reason {
 	case outside.Found():
 		return outside
 	case run.End == EndStopped:
-		ending.Cause = CauseByID(CauseStopped)
+		ending.Cause = CauseByID(model.CauseStopped)
 	case run.End == EndCrashed:
 		ending.Cause = CauseByID(CauseCrashed)
 	case run.End == EndVanished:
@@ -91,7 +93,7 @@ func reasonOf(node string, run *Run, others map[string][]Event) Reason {
 
 // gaveUpWaiting reports whether the reason says no more than that the node did not get on.
 func (r Reason) gaveUpWaiting() bool {
-	return r.is(CauseAlone) || r.is(CauseTimeout) || (r.rank() == Vague && !r.is(CauseCrashed))
+	return r.is(model.CauseAlone) || r.is(CauseTimeout) || (r.rank() == Vague && !r.is(CauseCrashed))
 }
 
 // strongest returns the first reason, unless a later one beats it.

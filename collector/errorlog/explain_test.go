@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestEveryCauseIsCompleteAndEachTraceLeadsToItsOwn(t *testing.T) {
@@ -54,9 +56,9 @@ func TestTheReasonIsWhatExplainsMost(t *testing.T) {
 		node, want string // the ID of the cause, or else the line
 	}{
 		"the donor's error":   {joiner, events{errorAt(1100, timeout)}, events{errorAt(1002, noRoute)}, "db1", "sst-unreachable"},
-		"its own comes first": {joiner, events{errorAt(1003, full)}, events{errorAt(1002, noRoute)}, "db3", CauseSpace},
+		"its own comes first": {joiner, events{errorAt(1003, full)}, events{errorAt(1002, noRoute)}, "db3", model.CauseSpace},
 		"an old error":        {joiner, events{errorAt(1100, timeout)}, events{errorAt(900, full)}, "db3", "sst-timeout"},
-		"a slow clock":        {joiner, nil, events{requestAt(970, "db3"), errorAt(971, full)}, "db1", CauseSpace},
+		"a slow clock":        {joiner, nil, events{requestAt(970, "db3"), errorAt(971, full)}, "db1", model.CauseSpace},
 		"another's transfer": {
 			joiner,
 			events{errorAt(1100, timeout)},
@@ -67,7 +69,7 @@ func TestTheReasonIsWhatExplainsMost(t *testing.T) {
 		"a member's clue":   {outside, events{errorAt(1100, alone)}, events{errorAt(1001, name)}, "db1", "cluster-name"},
 		"another's knock":   {outside, events{errorAt(1100, novel)}, events{errorAt(1001, name)}, "db3", novel},
 		"a harmless error":  {outside, events{errorAt(1001, "Table 'user' is marked as crashed"), errorAt(1002, novel)}, nil, "db3", novel},
-		"a stop":            {Run{Joined: true, End: EndStopped}, events{errorAt(1199, full)}, nil, "db3", CauseStopped},
+		"a stop":            {Run{Joined: true, End: EndStopped}, events{errorAt(1199, full)}, nil, "db3", model.CauseStopped},
 		"a kill":            {Run{Joined: true, End: EndVanished}, events{errorAt(1200, novel)}, nil, "db3", CauseKilled},
 		"an error survived": {Run{Joined: true, End: EndCrashed}, events{errorAt(1001, "Out of memory")}, nil, "db3", CauseCrashed},
 		"still joining":     {Run{Donor: "db1"}, nil, events{requestAt(1001, "db3")}, "", ""},

@@ -195,7 +195,7 @@ func (h *Host) AddKernelLog(file, text string, zone *time.Location) {
 			line = strings.Replace(line, ",", ".", 1) // dmesg's fraction of a second
 		}
 		for _, l := range linesOf(line, zone) {
-			if c := Match(l); c != nil && c.ID == CauseOOM {
+			if c := Match(l); c != nil && c.ID == model.CauseOOM {
 				h.add(file, l)
 			}
 		}

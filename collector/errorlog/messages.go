@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // message is a line that tells of an event.
@@ -213,7 +215,7 @@ func (p *reader) donorFailed() {
 	r.joining()
 	r.Donor = cmp.Or(r.Donor, r.lastDonor)
 	if r.refusedSST {
-		p.cause = CauseByID(CauseAwayTooLong)
+		p.cause = CauseByID(model.CauseAwayTooLong)
 	}
 	if r.loopback.Text != "" {
 		r.Clues = withClue(r.Clues, Clue{r.loopback, CauseByID(causeLoopback)})

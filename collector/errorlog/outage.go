@@ -62,7 +62,7 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 // mayBeTheDisk reports whether a full disk would be a better explanation than the logs have.
 func mayBeTheDisk(o *model.Outage, r Reason) bool {
 	hasRoot := r.rank() == Root && !o.NeedsOnlyStart()
-	return o.State != model.OutageRunning && !hasRoot && !r.is(CauseStopped)
+	return o.State != model.OutageRunning && !hasRoot && !r.is(model.CauseStopped)
 }
 
 // serves reports whether a run has joined, and is not shutting down. r may be nil.
@@ -140,7 +140,7 @@ func setCause(o *model.Outage, c *Cause) {
 // blameDisk makes a full disk the cause: a server often cannot log that it has one.
 func blameDisk(o *model.Outage, node string, h *Host) {
 	if h != nil && h.Full() {
-		setCause(o, CauseByID(CauseSpace))
+		setCause(o, CauseByID(model.CauseSpace))
 		o.Refuted = ""
 		o.Witness, o.File, o.At = node, diskReading, time.Time{}
 		o.Line = humanize.Bytes(h.Free) + " free of " + humanize.Bytes(h.Total)

@@ -44,20 +44,20 @@ func TestAnOutageIsExplainedByTheLastAttemptOnly(t *testing.T) {
 		state                        model.OutageState
 		cause, witness               string
 	}{
-		"a failed start":     {log: typo, state: model.OutageFailed, cause: CauseOptions, witness: "db3"},
+		"a failed start":     {log: typo, state: model.OutageFailed, cause: model.CauseOptions, witness: "db3"},
 		"a member since":     {log: typo, member: 11 * time.Hour, state: model.OutageFailed},
-		"a stop after that":  {log: typo + stopped, state: model.OutageEnded, cause: CauseStopped, witness: "db3"},
+		"a stop after that":  {log: typo + stopped, state: model.OutageEnded, cause: model.CauseStopped, witness: "db3"},
 		"a kill after that":  {log: typo + member, state: model.OutageEnded, cause: CauseKilled, witness: "db3"},
 		"it runs after that": {log: typo + member, running: true, state: model.OutageRunning},
-		"the kernel":         {log: member, kernel: "2026-01-05T10:50:00+0000 db3 kernel: " + oom, state: model.OutageEnded, cause: CauseOOM},
-		"dmesg":              {log: member, kernel: "2026-01-05T10:50:00,123456+00:00 " + oom, state: model.OutageEnded, cause: CauseOOM},
+		"the kernel":         {log: member, kernel: "2026-01-05T10:50:00+0000 db3 kernel: " + oom, state: model.OutageEnded, cause: model.CauseOOM},
+		"dmesg":              {log: member, kernel: "2026-01-05T10:50:00,123456+00:00 " + oom, state: model.OutageEnded, cause: model.CauseOOM},
 		"an old kill":        {log: member, kernel: "2026-01-05T09:50:00,1+00:00 " + oom, state: model.OutageEnded, cause: CauseKilled},
 		"only in the journal": {
-			log: stopped, journal: starts + unit + "Wrong group definition\n" + fails, state: model.OutageFailed, cause: CauseOptions,
+			log: stopped, journal: starts + unit + "Wrong group definition\n" + fails, state: model.OutageFailed, cause: model.CauseOptions,
 		},
 		"last words":            {log: stopped, journal: starts + unit + "something new\n" + fails, state: model.OutageFailed, witness: "db3"},
 		"the backup tool":       {log: broken, backup: denied, state: model.OutageFailed, cause: "sst-password", witness: "db1"},
-		"the donor's disk":      {log: broken, donorFull: true, state: model.OutageFailed, cause: CauseSpace, witness: "db1"},
+		"the donor's disk":      {log: broken, donorFull: true, state: model.OutageFailed, cause: model.CauseSpace, witness: "db1"},
 		"it waits in vain":      {log: sst, backup: denied, running: true, state: model.OutageStuck, cause: "sst-password", witness: "db1"},
 		"a transfer under way":  {log: typo + sst, running: true, state: model.OutageRunning},
 		"a loop":                {log: broken + startLog("11:00:50"), running: true, state: model.OutageRetrying, cause: "sst-stream"},
@@ -95,8 +95,8 @@ func outageAfter(log string, running bool) model.Outage {
 
 func TestAWriteSetThatFindsNoRoomIsExplainedByTheErrorOfTheGcache(t *testing.T) {
 	for reason, want := range map[string]string{
-		"Requested size 134217728 for '/d/gcache.page.000000' exceeds available storage space 31145984": CauseSpace,
-		"File preallocation failed: 122 (Disk quota exceeded)":                                          CauseSpace,
+		"Requested size 134217728 for '/d/gcache.page.000000' exceeds available storage space 31145984": model.CauseSpace,
+		"File preallocation failed: 122 (Disk quota exceeded)":                                          model.CauseSpace,
 		"mmap() on '/d/gcache.page.000000' failed: 12 (Cannot allocate memory)":                         CauseMemory,
 		"something new": "",
 	} {

@@ -3,6 +3,8 @@ package errorlog
 import (
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // The lines are those of MariaDB 10.11, with rsync and mariadb-backup.
@@ -50,7 +52,7 @@ func TestWhatCameFirstEndedATransfer(t *testing.T) {
 		"right after its prepare": {
 			at("11:00:18", "[INFO] Preparing the backup at /srv/db/.sst", signal+"2", dies), "", "sst-prepare", 0,
 		},
-		"a root cause": {at("11:00:18", signal, dies), at("11:00:18", full, failed), CauseSpace, 0},
+		"a root cause": {at("11:00:18", signal, dies), at("11:00:18", full, failed), model.CauseSpace, 0},
 	} {
 		h, donor := &Host{Gone: true}, &Host{}
 		h.AddLog(startLog("11:00:00", request, joiner)+c.own, time.UTC)

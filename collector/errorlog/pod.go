@@ -120,7 +120,7 @@ func (h *Host) lastEnd(node string, pod *model.Pod, others map[string]*Host) (o 
 	var id string
 	switch {
 	case end.OOMKilled:
-		id = CauseOOM
+		id = model.CauseOOM
 	case probe != "" && !precedesProbe(r, end):
 		id = whyProbed(run)
 	case r.is(model.CauseSameUUID) && !end.KilledBefore.IsZero(): // the group still remembered the killed server

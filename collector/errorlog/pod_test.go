@@ -49,9 +49,9 @@ func TestThePodSaysWhoEndedAContainerAndTheLogWhatItWasDoing(t *testing.T) {
 		"no log":                  {"", ended(byStartup, 0), failed, model.CauseProbe},
 		"non-Primary":             {member + logLinesAt("11:00:20", cutOff, stop), ended(byLiveness, 0), over, model.CauseProbeNonPrimary},
 		"it left when told to":    {member + logLinesAt("11:00:20", stop, cutOff), ended(byLiveness, 0), over, model.CauseProbe},
-		"out of memory":           {member, ended(oom, 0), over, CauseOOM},
+		"out of memory":           {member, ended(oom, 0), over, model.CauseOOM},
 		"it joins after that":     {member + startLog("11:02:50"), ended(oom, 170), model.OutageRunning, ""},
-		"a crash loop":            {typo, ended(model.PodEnd{ExitCode: 1}, 0), failed, CauseOptions},
+		"a crash loop":            {typo, ended(model.PodEnd{ExitCode: 1}, 0), failed, model.CauseOptions},
 		"a loop without a log":    {"", ended(model.PodEnd{ExitCode: 1}, 0), failed, model.CauseExited},
 		"deleted":                 {member, model.Pod{Gone: true}, over, model.CausePodDeleted},
 		"no node":                 {"", model.Pod{Waiting: "Unschedulable"}, over, model.CauseUnschedulable},
@@ -107,15 +107,15 @@ func TestWhatWrapsAServerHidesNothingAndMayFailItself(t *testing.T) {
 		log, cause string
 		runs       int
 	}{
-		"Bitnami refuses, twice": {bitnami + unsafe + bitnami + unsafe, CauseNotLast, 2},
+		"Bitnami refuses, twice": {bitnami + unsafe + bitnami + unsafe, model.CauseNotLast, 2},
 		"a volume of root's":     {bitnami + "mkdir: cannot create directory '/bitnami/mariadb': Permission denied\n", CauseOwner, 1},
-		"the script goes on":     {bitnami + "chown: changing ownership of 'x': Operation not permitted\n" + typo, CauseOptions, 1},
+		"the script goes on":     {bitnami + "chown: changing ownership of 'x': Operation not permitted\n" + typo, model.CauseOptions, 1},
 		"the official image":     {official + official + refused, model.CauseEntrypoint, 1},
-		"it passes":              {official + official + typo, CauseOptions, 1},
+		"it passes":              {official + official + typo, model.CauseOptions, 1},
 		"Percona's waits":        {"+ touch /tmp/recovery-case\n####FULL_PXC_CLUSTER_CRASH:db3####\n", "full-crash", 1},
-		"a time and a bar":       {behind("Mon, Jan 5 2026 12:00:01 pm | "), CauseOptions, 1},
-		"a local time":           {behind("1/5/2026 12:00:01 PM "), CauseOptions, 1},
-		"pod and container":      {behind("db-1 mariadb "), CauseOptions, 1},
+		"a time and a bar":       {behind("Mon, Jan 5 2026 12:00:01 pm | "), model.CauseOptions, 1},
+		"a local time":           {behind("1/5/2026 12:00:01 PM "), model.CauseOptions, 1},
+		"pod and container":      {behind("db-1 mariadb "), model.CauseOptions, 1},
 	} {
 		var h Host
 		h.AddLog(c.log, time.UTC)
@@ -140,7 +140,7 @@ func TestAServerThatAlsoListensWithoutTLSLogsAWrongVersionAtEachStart(t *testing
 func TestAFullDiskExplainsAContainerThatEndsWithoutAWord(t *testing.T) {
 	h := &Host{Total: 1 << 30}
 	pod := &model.Pod{LastEnd: &model.PodEnd{Started: atEleven(0), At: atEleven(2), ExitCode: 1}, Started: atEleven(10)}
-	if o := h.PodOutage("db3", pod, nil, time.Time{}, atEleven(11)); o.Cause != CauseSpace {
+	if o := h.PodOutage("db3", pod, nil, time.Time{}, atEleven(11)); o.Cause != model.CauseSpace {
 		t.Errorf("%+v", o)
 	}
 }

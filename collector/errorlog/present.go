@@ -43,13 +43,13 @@ var (
 func (h *Host) refutation(c *Cause, l Line) string {
 	switch now := &h.Present; {
 	case c == nil:
-	case c.ID == CauseSpace && now.Room && h.isAboutDataDir(c, l):
+	case c.ID == model.CauseSpace && now.Room && h.isAboutDataDir(c, l):
 		return hasRoom
 	case c.ID == CauseOwner && now.OwnerCorrected && h.isAboutDataDir(c, l):
 		return "its files are its own again"
 	case c.ID == CausePort && now.PortsFree && !strings.Contains(l.Text, "unix socket"):
 		return "its ports are free again"
-	case c.ID == CauseOptions && now.OptionsAccepted && now.hasCorrected(l.Text):
+	case c.ID == model.CauseOptions && now.OptionsAccepted && now.hasCorrected(l.Text):
 		return "its options are corrected"
 	}
 	return ""
@@ -79,7 +79,7 @@ func (h *Host) isAboutDataDir(c *Cause, l Line) bool {
 
 // LoggedNoRoom reports whether the logs tell of a full disk.
 func (h *Host) LoggedNoRoom() bool {
-	return slices.ContainsFunc(h.events, func(e Event) bool { return e.Cause != nil && e.Cause.ID == CauseSpace })
+	return slices.ContainsFunc(h.events, func(e Event) bool { return e.Cause != nil && e.Cause.ID == model.CauseSpace })
 }
 
 // OwnOutage is the outage as far as this host tells.
@@ -87,21 +87,21 @@ func (h *Host) OwnOutage() model.Outage { return h.Outage("", nil, time.Time{}, 
 
 func refute(o *model.Outage, proof string) {
 	o.Refuted = o.Cause
-	setCause(o, CauseByID(CauseGone))
+	setCause(o, CauseByID(model.CauseGone))
 	o.Meaning += ", since " + proof
 }
 
 // Reinstate undoes the refutation of a cause that has just struck again. Outage.Refuted stays, and then says that the
 // host cannot judge this cause.
 func Reinstate(o *model.Outage) {
-	if o.Cause == CauseGone {
+	if o.Cause == model.CauseGone {
 		setCause(o, CauseByID(o.Refuted))
 	}
 }
 
 // RefuteFullDisk takes the cause from an outage that rests on an earlier reading of the disk.
 func RefuteFullDisk(o *model.Outage) {
-	if o.Cause == CauseSpace && o.File == diskReading {
+	if o.Cause == model.CauseSpace && o.File == diskReading {
 		refute(o, hasRoom)
 		o.Line = ""
 	}

@@ -3,6 +3,8 @@ package errorlog
 import (
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestACauseHoldsUntilItsHostRefutesIt(t *testing.T) {
@@ -18,18 +20,18 @@ func TestACauseHoldsUntilItsHostRefutesIt(t *testing.T) {
 		now  Present
 		want string
 	}{
-		{full, Present{DataDir: "/d"}, CauseSpace},
-		{full, room, CauseGone},
-		{"[ERROR] Can't write '/data/bin.1' (errno: 28)", room, CauseSpace},
-		{"[ERROR] File preallocation failed: 122 (Disk quota exceeded)", room, CauseSpace},
+		{full, Present{DataDir: "/d"}, model.CauseSpace},
+		{full, room, model.CauseGone},
+		{"[ERROR] Can't write '/data/bin.1' (errno: 28)", room, model.CauseSpace},
+		{"[ERROR] File preallocation failed: 122 (Disk quota exceeded)", room, model.CauseSpace},
 		{denied, room, CauseOwner},
-		{denied, Present{DataDir: "/d", OwnerCorrected: true}, CauseGone},
+		{denied, Present{DataDir: "/d", OwnerCorrected: true}, model.CauseGone},
 		{taken, room, CausePort},
-		{taken, Present{PortsFree: true}, CauseGone},
-		{"[ERROR] mariadbd: unknown variable 'x=1'", accepted, CauseGone},
-		{"[ERROR] WSREP: Unrecognized parameter 'gcache.sise'", accepted, CauseOptions},
-		{"[ERROR] WSREP: Unrecognized parameter 'gcache.sis'", accepted, CauseGone},
-		{"[ERROR] WSREP: invalid URI 'gcom://'", accepted, CauseOptions},
+		{taken, Present{PortsFree: true}, model.CauseGone},
+		{"[ERROR] mariadbd: unknown variable 'x=1'", accepted, model.CauseGone},
+		{"[ERROR] WSREP: Unrecognized parameter 'gcache.sise'", accepted, model.CauseOptions},
+		{"[ERROR] WSREP: Unrecognized parameter 'gcache.sis'", accepted, model.CauseGone},
+		{"[ERROR] WSREP: invalid URI 'gcom://'", accepted, model.CauseOptions},
 	} {
 		h := &Host{Gone: true, Present: c.now}
 		h.AddLog(startLog("10:00:00", c.line, "[ERROR] Aborting"), time.UTC)
@@ -43,8 +45,8 @@ func TestARunningServerThatNeedsAnSSTWasAwayTooLong(t *testing.T) {
 	const running = "[Note] WSREP: You have configured 'mariabackup' state snapshot transfer method which " +
 		"cannot be performed on a running server."
 	for _, c := range []struct{ before, failure, want string }{
-		{running, "Operation canceled", CauseAwayTooLong},
-		{running, "-125 (Operation canceled)", CauseAwayTooLong},
+		{running, "Operation canceled", model.CauseAwayTooLong},
+		{running, "-125 (Operation canceled)", model.CauseAwayTooLong},
 		{running, "Connection refused", causeDonorFailed},
 		{"[Note] WSREP: State transfer required", "Operation canceled", causeDonorFailed},
 	} {

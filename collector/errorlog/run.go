@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // life follows a Run while it is read.
@@ -114,7 +116,7 @@ func (p *reader) closeRun() {
 // cleansUp reports whether a clue after the end only follows from it. The service manager tells its part late, and so
 // may an SST script.
 func (r *life) cleansUp(late Clue) bool {
-	if late.Cause != nil && (late.Cause.ID == CauseOOM || late.Cause.ID == CauseTimeout) {
+	if late.Cause != nil && (late.Cause.ID == model.CauseOOM || late.Cause.ID == CauseTimeout) {
 		return false
 	}
 	telling := func(c Clue) bool { return c.Level == Error && (c.Cause == nil || c.Cause.Rank != Vague) }
@@ -130,7 +132,7 @@ func (p *reader) addClue() {
 		return
 	}
 	r, c := p.current(), Clue{cleanLine(p.line), p.cause}
-	if c.Cause != nil && !r.synced && slices.Contains([]string{CauseAlone, CauseNotLast, CauseTimeout, causeEarlierSST}, c.Cause.ID) {
+	if c.Cause != nil && !r.synced && slices.Contains([]string{model.CauseAlone, model.CauseNotLast, CauseTimeout, causeEarlierSST}, c.Cause.ID) {
 		r.joining()
 	}
 	switch {
@@ -242,7 +244,7 @@ func (p *reader) commandFailed() {
 func (p *reader) stopping() {
 	if r := p.current(); !r.Told && r.End == Unended {
 		if p.command.Text != "" && p.line.At.Sub(p.command.At) <= windDown {
-			cause := CauseByID(CauseStartPost)
+			cause := CauseByID(model.CauseStartPost)
 			r.Clues = withClue(r.Clues, Clue{p.command, cause})
 			p.out(Event{Line: p.command, Kind: Trouble, Cause: cause})
 		}

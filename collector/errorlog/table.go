@@ -127,11 +127,11 @@ var generalCauses = []Cause{
 		Cure: "If systemd or Kubernetes killed it, raise TimeoutStopSec or terminationGracePeriodSeconds.",
 	},
 	{
-		ID: CauseGone, Meaning: "the cause is gone",
+		ID: model.CauseGone, Meaning: "the cause is gone",
 		Cure: "Nothing is left to fix: it only needs a start.",
 	},
 	{
-		ID: CauseStopped, Rank: Vague, Meaning: "it was shut down",
+		ID: model.CauseStopped, Rank: Vague, Meaning: "it was shut down",
 		Cure: "Start it when the work on it is done.",
 	},
 }

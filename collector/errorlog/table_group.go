@@ -9,7 +9,7 @@ import (
 // groupCauses keep a node out of the group.
 var groupCauses = []Cause{
 	{
-		ID: CauseNotLast, Meaning: "it is not allowed to bootstrap, as it was not the last to leave",
+		ID: model.CauseNotLast, Meaning: "it is not allowed to bootstrap, as it was not the last to leave",
 		Cure: "If a Primary Component runs, start it without bootstrapping. " +
 			"If not, galeratop recover finds the node with the highest position.",
 		Traces: anywhere("may not be safe to bootstrap", "is not safe to bootstrap"),
@@ -142,7 +142,7 @@ var groupCauses = []Cause{
 		),
 	},
 	{
-		ID: CauseAlone, Rank: Likely, Meaning: "it found no Primary Component",
+		ID: model.CauseAlone, Rank: Likely, Meaning: "it found no Primary Component",
 		Cure: "Check wsrep_cluster_address, that port 4567 is open in both directions, " +
 			"and that it uses TLS if the others do. If no Primary Component is left, run galeratop recover.",
 		Traces: slices.Concat(

@@ -9,7 +9,7 @@ import (
 // hostCauses are those of the host, of systemd and of Kubernetes.
 var hostCauses = []Cause{
 	{
-		ID: CauseSpace, Side: JoinerDonor, Lasting: true, Meaning: "its disk is full",
+		ID: model.CauseSpace, Side: JoinerDonor, Lasting: true, Meaning: "its disk is full",
 		Cure: "Free up disk space for the data directory, the logs or tmpdir: df -h and df -i show which. " +
 			"An SST needs room for all the data, and a large write-set for a page file of the gcache.",
 		Traces: slices.Concat(
@@ -26,7 +26,7 @@ var hostCauses = []Cause{
 		Running: true,
 	},
 	{
-		ID: CauseOOM, Meaning: "the kernel killed it for lack of memory",
+		ID: model.CauseOOM, Meaning: "the kernel killed it for lack of memory",
 		Cure: "Lower innodb_buffer_pool_size or max_connections, or give the host or container more memory.",
 		Traces: slices.Concat(
 			beside("(mariadbd)", "Killed process"),
@@ -87,12 +87,12 @@ var hostCauses = []Cause{
 			"as in systemctl reset-failed mariadb. galeratop runs that itself if sudoers allows it.",
 	},
 	{
-		ID: CauseStartPre, Meaning: "a command that its unit runs before the server (ExecStartPre) failed",
+		ID: model.CauseStartPre, Meaning: "a command that its unit runs before the server (ExecStartPre) failed",
 		Cure: "Correct what that command complains of. The server was not started. " +
 			"systemctl cat with the unit's name shows the command.",
 	},
 	{
-		ID:      CauseStartPost,
+		ID:      model.CauseStartPost,
 		Meaning: "a command that its unit runs after the start (ExecStartPost) failed, so systemd stopped it",
 		Cure: "Correct what that command complains of. The server itself did start, " +
 			"but takes no statements until it is Synced. systemctl cat with the unit's name shows the command.",

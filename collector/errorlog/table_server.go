@@ -20,7 +20,7 @@ var serverCauses = []Cause{
 		),
 	},
 	{
-		ID: CauseOptions, Meaning: "it refuses an option",
+		ID: model.CauseOptions, Meaning: "it refuses an option",
 		Cure: "Correct that option in the option files.",
 		Traces: slices.Concat(
 			inErrors(
@@ -186,7 +186,7 @@ var serverCauses = []Cause{
 		Traces: inErrors("Can't open and lock privilege tables"),
 	},
 	{
-		ID: CauseFiles, Side: JoinerDonor, Rank: Likely, Meaning: "a file cannot be read or written",
+		ID: model.CauseFiles, Side: JoinerDonor, Rank: Likely, Meaning: "a file cannot be read or written",
 		Cure:   "Check that the file exists, and look for disk errors with dmesg.",
 		Traces: inErrors("Operating system error", "Input/output error"),
 	},

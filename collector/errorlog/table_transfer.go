@@ -72,7 +72,7 @@ var transferCauses = []Cause{
 		Traces: anywhere("Failed to open IST listener"),
 	},
 	{
-		ID: CauseProgram, Side: JoinerDonor, Meaning: "a program that the SST needs is missing",
+		ID: model.CauseProgram, Side: JoinerDonor, Meaning: "a program that the SST needs is missing",
 		Cure: "Install the program that the line names, on every node.",
 		Traces: slices.Concat(
 			inErrors("not found in path", "not found in the path", "not found in PATH", "were found in the path"),
@@ -199,7 +199,7 @@ var transferCauses = []Cause{
 		Traces: anywhere("Donor does not know my secret"),
 	},
 	{
-		ID: CauseAwayTooLong, Meaning: "it was away too long for an IST, and only needs a start",
+		ID: model.CauseAwayTooLong, Meaning: "it was away too long for an IST, and only needs a start",
 		Cure: "Nothing is broken: it needs an SST, which a running server cannot take, so it ended itself. " +
 			"A larger gcache.size on all nodes covers a longer absence.",
 	},

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 const (
@@ -241,5 +241,5 @@ func Shape(text string) string {
 }
 
 func isWordByte(c byte) bool {
-	return c == '-' || (c != '$' && sqltext.WordByte(c))
+	return c == '-' || (c != '$' && sqlscan.WordByte(c))
 }

@@ -13,8 +13,6 @@ import (
 const (
 	causeMasked      = "masked"
 	CauseStartLimit  = "start-limit"
-	CauseStartPre    = model.CauseStartPre
-	CauseStartPost   = model.CauseStartPost
 	causeAutoRestart = "auto-restart"
 	causeActivating  = "activating"
 )
@@ -93,11 +91,11 @@ func (h *Host) failedCommand() (cause, text string) {
 	case u.Result == "timeout": // systemd has killed it
 		return "", ""
 	case pre >= 0:
-		return CauseStartPre, u.Pre[pre].Line + " " + u.Pre[pre].Failure
+		return model.CauseStartPre, u.Pre[pre].Line + " " + u.Pre[pre].Failure
 	case post >= 0:
-		return CauseStartPost, u.Post[post].Line + " " + u.Post[post].Failure
+		return model.CauseStartPost, u.Post[post].Line + " " + u.Post[post].Failure
 	case h.serviceEnd.commandFailed && len(u.Pre) > 0 && h.unit.follows(h.LastRun()):
-		return CauseStartPre, "ExecStartPre failed"
+		return model.CauseStartPre, "ExecStartPre failed"
 	}
 	return "", ""
 }
@@ -136,7 +134,7 @@ func (h *Host) whyFailed(r Reason, telling bool) (cause, line string) {
 	ownWords := telling && r.rank() == Root && h.unit.follows(h.LastRun())
 	run := h.LastRun()
 	switch {
-	case cause == CauseStartPre && (recovers || ownWords):
+	case cause == model.CauseStartPre && (recovers || ownWords):
 		return "", ""
 	case cause != "":
 		return cause, line + ": " + cmp.Or(h.serviceEnd.said, "its output is not in the journal")

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -33,7 +32,7 @@ esac`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if o := h.Outage("db9", nil, time.Time{}, time.Time{}); o.Cause != errorlog.CauseOOM {
+	if o := h.Outage("db9", nil, time.Time{}, time.Time{}); o.Cause != model.CauseOOM {
 		t.Errorf("%+v", o)
 	}
 	commands, err := os.ReadFile(log)

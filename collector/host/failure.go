@@ -40,7 +40,7 @@ func causeOf(text string) Cause {
 	var best *errorlog.Cause
 	for line := range strings.Lines(text) {
 		c := errorlog.Match(errorlog.Line{Text: line, Level: errorlog.Error})
-		if c != nil && (best == nil || c.Rank < best.Rank || c.ID == errorlog.CauseFiles && best.ID == errorlog.CauseCorrupt) {
+		if c != nil && (best == nil || c.Rank < best.Rank || c.ID == model.CauseFiles && best.ID == errorlog.CauseCorrupt) {
 			best = c
 		}
 	}
@@ -57,7 +57,7 @@ func failureOf(h *errorlog.Host) Failure {
 		return Failure{}
 	}
 	f := Failure{Text: model.Printable(o.Line, lineLimit), Cause: Cause(o.Cause)}
-	if f.Cause == errorlog.CauseFiles {
+	if f.Cause == model.CauseFiles {
 		f.Cause = "" // it may be the data or the host
 	}
 	at := o.At

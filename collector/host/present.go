@@ -10,10 +10,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/model"
 )
 
 // refutable are the causes that readPresent looks into.
-var refutable = []Cause{CauseSpace, CauseOwner, CausePort, CauseOptions, errorlog.CauseGone}
+var refutable = []Cause{CauseSpace, CauseOwner, CausePort, CauseOptions, model.CauseGone}
 
 // readPresent adds what may refute the cause that the logs give. A host without such a cause is not asked.
 func (r *reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk]) {

@@ -14,11 +14,6 @@ import (
 // File stores the roster; the zero value stores nothing.
 type File = statefile.File[Clusters]
 
-// Default returns the current user's file, or the zero value if there is no state directory.
-func Default() File {
-	return File{Path: statefile.In(statefile.Dir(), statefile.Members)}
-}
-
 // Plain is the cluster name used for a replication topology without Galera.
 const Plain = "asynchronous replication"
 

@@ -116,12 +116,6 @@ func parse(events []errorlog.Event) *parser {
 	return p
 }
 
-// CutTimestamp splits an error log line into its timestamp and the rest; zone is the host's time zone. A line without a
-// timestamp continues the previous one.
-func CutTimestamp(line string, zone *time.Location) (at time.Time, rest string, ok bool) {
-	return errorlog.CutTime(line, zone)
-}
-
 // exits are logged by nodes that leave the group on their own.
 var exits = map[errorlog.Kind]kind{errorlog.Reversed: kindReversed, errorlog.Conflict: kindConflict, errorlog.Outvoted: kindOutvoted}
 

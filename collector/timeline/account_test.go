@@ -14,8 +14,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
 )
 
@@ -93,7 +93,7 @@ func TestAHundredFailedStartsAreOneRow(t *testing.T) {
 	a := readLogs(t, db3)
 	last := a.Entries[len(a.Entries)-1]
 	c := only(t, a, TopicFailedStart)
-	if last.Kind != KindFailedStart || last.Count != 100 || c.Count != 100 || c.Cause != errorlog.CauseNotLast {
+	if last.Kind != KindFailedStart || last.Count != 100 || c.Count != 100 || c.Cause != model.CauseNotLast {
 		t.Errorf("%+v, %+v", last, c)
 	}
 	if all := read(t, Options{All: true}, db3.source()); len(all.Entries) < 300 {
@@ -114,10 +114,10 @@ func TestTheViewsThatARestartingNodeCausesAreFolded(t *testing.T) {
 
 func TestTheReasonMayBeWithTheDonorOrItsBackupTool(t *testing.T) {
 	db1, db2, _ := incident()
-	if c := only(t, readLogs(t, db1, db2), TopicFailedStart, TopicTransfer); c.Cause != errorlog.CauseSpace || c.Evidence[0].Node != "db1" {
+	if c := only(t, readLogs(t, db1, db2), TopicFailedStart, TopicTransfer); c.Cause != model.CauseSpace || c.Evidence[0].Node != "db1" {
 		t.Errorf("%+v", c)
 	}
-	if c := only(t, readLogs(t, db1), TopicTransfer); c.Cause != errorlog.CauseSpace {
+	if c := only(t, readLogs(t, db1), TopicTransfer); c.Cause != model.CauseSpace {
 		t.Errorf("without the joiner's log: %+v", c)
 	}
 	silent := text("db1.log", strings.ReplaceAll(db1.String(), "[ERROR] mariabackup: Error: write: No space left", "[Note] busy"))

@@ -73,7 +73,7 @@ func (s *study) cutOff(n *node) []Conclusion {
 	}
 	c := Conclusion{Topic: TopicNotJoined, Level: model.LevelWarning, Nodes: []string{n.name}}
 	c.Text = "The log of " + n.name + " ends outside the Primary Component."
-	c.setCause(errorlog.CauseByID(errorlog.CauseAlone))
+	c.setCause(errorlog.CauseByID(model.CauseAlone))
 	return []Conclusion{c}
 }
 

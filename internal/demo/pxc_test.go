@@ -73,7 +73,7 @@ func TestASessionOpensOnPXC57ThatIsNotReady(t *testing.T) {
 		t.Errorf("a SELECT without tables got %v, want error 1047", err)
 	}
 	var sample model.Sample
-	if err := openTapped(t, c, new(bytes.Buffer)).AskStatusWith(t.Context(), &sample, 0); err != nil {
+	if err := openTapped(t, c, new(bytes.Buffer)).AskStatus(t.Context(), &sample, 0); err != nil {
 		t.Fatal(err)
 	}
 	if s := sample.Status; !s.LastCommitted.Known || s.FCRequested != model.Unknown {

@@ -7,12 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
-
-	"github.com/galeratop/galeratop/model/member"
 )
-
-// Identity is the name under which collector.Options was released.
-type Identity = member.Identity
 
 // UseSSH is the one answer to the lack of host access.
 const UseSSH = "use galeratop --ssh HOST, or set host_command in config.toml"

@@ -62,5 +62,5 @@ func isBackupLock(l model.Lock) bool {
 }
 
 func runsBackupStatement(p model.Process) bool {
-	return threads.Dumps(&p) || strings.HasPrefix(p.Query, "BACKUP STAGE")
+	return threads.DumpsRows(&p) || strings.HasPrefix(p.Query, "BACKUP STAGE")
 }

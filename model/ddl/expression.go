@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/internal/sqlscan"
 )
 
 // Expression is SQL that is compared but not understood: its tokens, with names unquoted and in lower case.
@@ -17,7 +17,7 @@ func (e Expression) String() string { return strings.Join(e, " ") }
 func (e Expression) mentions(column string) bool { return among(column, e...) }
 
 func isName(word string) bool {
-	return word != "" && sqltext.WordByte(word[0]) && numberPattern.FindString(word) != word
+	return word != "" && sqlscan.WordByte(word[0]) && numberPattern.FindString(word) != word
 }
 
 // variesByRow is false for a default that MariaDB is known to compute once for all rows.

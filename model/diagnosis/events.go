@@ -86,7 +86,7 @@ func newView(old, now *model.Node) (view groupView, changed bool) {
 func (d *Diagnosis) emitViews(at time.Time, views map[groupView][]*model.Node) {
 	for _, view := range slices.SortedFunc(maps.Keys(views), groupView.compare) {
 		nodes := views[view]
-		e := model.Event{At: at, Kind: model.EventView, Level: model.LevelNotice, Nodes: rule.IDs(nodes)}
+		e := model.Event{At: at, Kind: model.EventView, Level: model.LevelNotice, Nodes: model.IDs(nodes)}
 		verb, component := humanize.Agree(len(nodes), "sees", "see"), view.status+" component"
 		if s := nodes[0].Status(); s.State() == model.StateJoining { // a joiner reports non-Primary until it has joined
 			verb = humanize.Agree(len(nodes), "joins", "join")
@@ -96,7 +96,7 @@ func (d *Diagnosis) emitViews(at time.Time, views map[groupView][]*model.Node) {
 		} else if !s.InPrimary() {
 			e.Level = model.LevelWarning
 		}
-		e.Text = fmt.Sprintf("%s %s a %s of %d, conf_id %s", humanize.Some(rule.NodeNames(nodes)), verb, component, view.size, view.confID)
+		e.Text = fmt.Sprintf("%s %s a %s of %d, conf_id %s", humanize.Some(model.Names(nodes)), verb, component, view.size, view.confID)
 		d.emit(e)
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -76,7 +75,7 @@ func withLateLists(s *model.Snapshot, h model.Headline) model.Headline {
 	})
 	if len(late) > 0 {
 		h.Level = max(h.Level, model.LevelNotice)
-		h.Text += "; the process list is late on " + humanize.Some(rule.NodeNames(late))
+		h.Text += "; the process list is late on " + humanize.Some(model.Names(late))
 	}
 	return h
 }

@@ -238,7 +238,7 @@ func findRestarts(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{
-		Nodes: rule.IDs(young), Title: v.JoinNames(rule.IDs(young)) + " started in the last ten minutes",
+		Nodes: model.IDs(young), Title: v.JoinNames(model.IDs(young)) + " started in the last ten minutes",
 		Why: "If nobody has restarted a server, it has crashed, and may do so again.",
 		Do:  []string{"Add --ssh: the error log shows whether that was a crash."},
 	}

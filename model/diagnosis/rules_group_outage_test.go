@@ -39,13 +39,13 @@ func TestTheCauseOfAnOutageIsInTheFirstFinding(t *testing.T) {
 	}{
 		"the donor knows":  {two, model.OutageFailed, "sst-password", "db1", "silent", "db3 db1"},
 		"an unknown error": {two, model.OutageFailed, "", "db3", "silent", "db3 the-line"},
-		"an option":        {two, model.OutageRetrying, errorlog.CauseOptions, "db3", "silent", "db3 the-line"},
+		"an option":        {two, model.OutageRetrying, model.CauseOptions, "db3", "silent", "db3 the-line"},
 		"its port is shut": {with(gone("db3")), model.OutageStuck, "sst-unreachable", "db1", "silent", "db3 db1"},
 		"it answers":       {with(joinerOf("db3", all...)), model.OutageStuck, "ist-unreachable", "db1", "join-fails", "db3 db1"},
 		"one is left": {
-			[]*model.Node{modeltest.Synced("db1", "db1"), gone("db3")}, model.OutageEnded, errorlog.CauseOOM, "db3", "last-survivor", "db1 db3",
+			[]*model.Node{modeltest.Synced("db1", "db1"), gone("db3")}, model.OutageEnded, model.CauseOOM, "db3", "last-survivor", "db1 db3",
 		},
-		"none is left": {[]*model.Node{gone("db1"), gone("db3")}, model.OutageFailed, errorlog.CauseNotLast, "db3", "nobody-answers", "db3"},
+		"none is left": {[]*model.Node{gone("db1"), gone("db3")}, model.OutageFailed, model.CauseNotLast, "db3", "nobody-answers", "db3"},
 	} {
 		o := model.Outage{Node: "db3:3306", State: c.state, Cause: c.cause, Witness: c.witness, Donor: "db1", File: "error.log", Line: "the-line"}
 		if cause := errorlog.CauseByID(c.cause); cause != nil {

@@ -18,11 +18,10 @@ type Joiner struct {
 	Seqno model.Num // position in that history; if negative or unknown, it must be recovered
 	// Blank explains why it has no position, such as a missing grastate.dat or an empty data directory; otherwise "".
 	Blank   string
-	Segment model.Num  // gmcast.segment
-	Method  string     // wsrep_sst_method; "" when not known
-	Donors  string     // wsrep_sst_donor
-	Size    model.Num  // bytes that an SST would copy
-	Pace    model.Real // speed of recent SSTs, in bytes a second
+	Segment model.Num // gmcast.segment
+	Method  string    // wsrep_sst_method; "" when not known
+	Donors  string    // wsrep_sst_donor
+	Size    model.Num // bytes that an SST would copy
 }
 
 // JoinerOf returns a Joiner at the node's last reported position. The position on its disk is more accurate, if
@@ -66,9 +65,8 @@ type JoinForecast struct {
 	// wrapped around; until then Span is a lower bound.
 	Last string
 	Full bool
-	// Size is the size of an SST in bytes, and Takes its duration at the last known speed; zero values if unknown.
-	Size  model.Num
-	Takes time.Duration
+	// Size is the size of an SST in bytes.
+	Size model.Num
 	// Apart, if set, explains why the data may have diverged although the positions match. IST would silently keep the
 	// differing rows.
 	Apart    string
@@ -205,9 +203,6 @@ func (f *JoinForecast) bySST(s *model.Snapshot, g *Group, j *Joiner, why string)
 	case len(donors) > 0:
 		f.Kind, f.Why = ProspectSST, why
 		f.setDonor(s, j, donors)
-		if j.Size.Known && j.Pace.Known && j.Pace.V > 0 {
-			f.Takes = time.Duration(min(float64(j.Size.V)/j.Pace.V, model.Century.Seconds()) * float64(time.Second))
-		}
 	case unqueriedMembers(s, j.Node) != nil:
 		f.Kind, f.Why, f.Missing = ProspectUnknown, why+", and "+wait, unqueriedMembers(s, j.Node)
 	default:
@@ -332,9 +327,6 @@ func (f *JoinForecast) Describe(s *model.Snapshot) string {
 		text := "SST" + from + ": " + f.Why
 		if f.Size.Known {
 			text += ", " + humanize.Bytes(f.Size.V) + " to copy"
-		}
-		if f.Takes > 0 {
-			text += ", about " + humanize.Roughly(f.Takes) + " at the speed of the last copy"
 		}
 		return text
 	case ProspectImpossible:

@@ -113,10 +113,10 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		"the window has passed": {joinerAt(100), []*model.Node{b}, "SST from b: the group's gcache has moved past it by 50,291 write-sets"},
 		"another history":       {Joiner{UUID: foreignHistory, Seqno: model.N(5)}, []*model.Node{a, b}, "SST from a: its data belongs to another history"},
 		"no history":            {Joiner{UUID: strings.Repeat("0", 8) + "-0000-0000-0000-000000000000", Seqno: model.N(-1)}, []*model.Node{a, b}, "SST from a: its data belongs to no history"},
-		"size and pace": {
-			Joiner{Blank: "grastate.dat is not there", Size: model.N(34 << 30), Pace: model.R(100 << 20)},
+		"size": {
+			Joiner{Blank: "grastate.dat is not there", Size: model.N(34 << 30)},
 			[]*model.Node{a, b},
-			"SST from a: grastate.dat is not there, 34 GiB to copy, about 5 minutes at the speed of the last copy",
+			"SST from a: grastate.dat is not there, 34 GiB to copy",
 		},
 		"not recovered":  {Joiner{UUID: ownHistory, Seqno: model.N(-1)}, []*model.Node{a, b}, "not known: its position is unknown and must be recovered first (the joiner's position)"},
 		"nothing at all": {Joiner{}, []*model.Node{a, b}, "not known: its position is unknown and must be recovered first (the joiner's position)"},

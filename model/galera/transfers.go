@@ -85,7 +85,7 @@ func Donating(s *model.Snapshot, joiners bool) []*model.Node {
 		if !n.Up() || !st.InPrimary() || st.State() != model.StateDonor || st.DesyncCount.Or(0) < 1 {
 			continue
 		}
-		manual, known := DesyncedByHand(n)
+		manual, known := n.DesyncedByHand()
 		byHand := manual && st.DesyncCount.V < 2
 		if byHand || !joiners && (!known || threads.HeldGlobally(n) || desyncedByClient(n)) {
 			continue
@@ -335,6 +335,3 @@ func Waiting(n *model.Node, is func(*model.Process) bool) (clients int, longest 
 	}
 	return clients, longest
 }
-
-// DesyncedByHand reports whether wsrep_desync is ON; known is false until the node's variables were read.
-func DesyncedByHand(n *model.Node) (manual, known bool) { return n.DesyncedByHand() }

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
@@ -167,10 +168,10 @@ func (r *Redactor) LogLine(text string) string {
 		if strings.IndexByte(quotes, text[i]) < 0 {
 			continue
 		}
-		if before := i > 0 && sqltext.WordByte(text[i-1]); from < 0 && !before {
+		if before := i > 0 && sqlscan.WordByte(text[i-1]); from < 0 && !before {
 			from = i
 		}
-		if after := i+1 < len(text) && sqltext.WordByte(text[i+1]); from >= 0 && i > from && !after {
+		if after := i+1 < len(text) && sqlscan.WordByte(text[i+1]); from >= 0 && i > from && !after {
 			to = i
 		}
 	}
@@ -218,7 +219,7 @@ func (r *Redactor) Error(text string) string {
 	for i := 0; i < len(text); {
 		c := text[i]
 		// An apostrophe inside a word does not open a quote.
-		if (c != '\'' && c != '"' && c != '`') || (i > 0 && sqltext.WordByte(text[i-1])) {
+		if (c != '\'' && c != '"' && c != '`') || (i > 0 && sqlscan.WordByte(text[i-1])) {
 			out.WriteByte(c)
 			i++
 			continue
@@ -239,5 +240,5 @@ func closesQuote(text string, end int) bool {
 	if end > 0 && strings.IndexByte(" (,=<>", text[end-1]) >= 0 || sqltext.HasCut(text[:end]) {
 		return false
 	}
-	return end+1 == len(text) || !sqltext.WordByte(text[end+1])
+	return end+1 == len(text) || !sqlscan.WordByte(text[end+1])
 }

@@ -117,6 +117,3 @@ func isNumeral(t sqlscan.Token) bool {
 	digits := strings.TrimLeft(t.Text, "$")
 	return digits != "" && '0' <= digits[0] && digits[0] <= '9'
 }
-
-// WordByte reports whether a byte is valid in an unquoted identifier.
-func WordByte(c byte) bool { return sqlscan.WordByte(c) }

@@ -84,7 +84,7 @@ func (m *masker) literal(next int) {
 // dottedEnd returns the end of an address or a host name that begins with t.
 func (m *masker) dottedEnd(t sqlscan.Token) int {
 	end := t.End()
-	for end < len(m.sql) && (WordByte(m.sql[end]) || m.sql[end] == '.') {
+	for end < len(m.sql) && (sqlscan.WordByte(m.sql[end]) || m.sql[end] == '.') {
 		end++
 	}
 	return end

@@ -69,7 +69,7 @@ func plainEnd(sql string, i int) int {
 		if !opens[sql[i]] {
 			continue
 		}
-		if inName := WordByte(sql[i]) && i > 0 && WordByte(sql[i-1]); !inName {
+		if inName := sqlscan.WordByte(sql[i]) && i > 0 && sqlscan.WordByte(sql[i-1]); !inName {
 			break
 		}
 	}

@@ -78,9 +78,6 @@ func RunsDDL(p *model.Process) bool {
 	return p.Active() && Begins(p.Query, definitions) && !Begins(p.Query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
 }
 
-// Dumps reports whether the thread belongs to a logical backup, which killing it would ruin.
-func Dumps(p *model.Process) bool { return DumpsRows(p) }
-
 // inTOI reports whether the thread's statement runs, or waits to run, in total
 // order isolation. wsrep_OSU_method and wsrep_on can be set per session, which
 // cannot be seen from outside; a change of the schema counts as replicated.

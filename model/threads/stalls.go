@@ -57,7 +57,7 @@ func patienceFor(p *model.Process) patience {
 	}
 	phase := PhaseOf(p.State, false)
 	switch {
-	case Dumps(p):
+	case DumpsRows(p):
 		return nil
 	case phase >= PhaseReplicating && phase <= PhaseCommitting: // a large commit takes its time
 		return whileUnclear

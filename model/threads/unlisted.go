@@ -166,7 +166,7 @@ func only(rows []*model.Process, has func(*model.Process) bool) *model.Process {
 // readsSnapshot tells a dump with --single-transaction, which locks no table.
 func readsSnapshot(n *model.Node, p *model.Process) bool {
 	t := OpenTransaction(n, p.ID)
-	return Dumps(p) && t != nil && t.Age > p.Time+2*time.Second
+	return DumpsRows(p) && t != nil && t.Age > p.Time+2*time.Second
 }
 
 func hasFlushed(n *model.Node, p *model.Process) bool {
@@ -209,7 +209,9 @@ func queuedChange(n *model.Node) (queued *model.Process) {
 	return queued
 }
 
-func takesLocks(p *model.Process) bool { return p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)) }
+func takesLocks(p *model.Process) bool {
+	return p.Active() && (DumpsRows(p) || Begins(p.Query, lockVerbs))
+}
 
 func waitsForServerLock(p *model.Process) bool {
 	kind := kindByState(p)

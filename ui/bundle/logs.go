@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
-	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -52,7 +51,7 @@ func (b *bundle) addLog(node string, log *host.History) {
 	first, within, hidden := time.Time{}, false, 0
 	for line := range strings.Lines(log.Text) {
 		line = strings.TrimRight(line, "\r\n")
-		at, text, stamped := splitbrain.CutTimestamp(line, log.Zone)
+		at, text, stamped := errorlog.CutTime(line, log.Zone)
 		if stamped {
 			within = b.covers(at)
 			if first.IsZero() {

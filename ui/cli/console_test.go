@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
 	"github.com/galeratop/galeratop/ui/console"
@@ -20,10 +21,7 @@ import (
 
 func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	path, err := actions.AuditPath()
-	if err != nil {
-		t.Fatal(err)
-	}
+	path := statefile.In(statefile.Dir(), statefile.Audit)
 	s := consoleSetup{
 		state:   new(app).state(),
 		cluster: "shop", production: true, hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},

@@ -1,6 +1,7 @@
 package config
 
 import (
+	_ "embed"
 	"errors"
 	"io/fs"
 	"os"
@@ -8,7 +9,9 @@ import (
 )
 
 // Sample is a commented config.toml. Lines with no space after the # are options that can be uncommented.
-const Sample = Released
+//
+//go:embed sample.toml
+var Sample string
 
 // WriteSample writes a commented config.toml to a file readable only by its owner, creating parent directories.
 // It never overwrites.
@@ -26,7 +29,7 @@ func WriteSample(path string) error {
 	if err != nil {
 		return &Error{What: "cannot write the sample configuration", Err: err}
 	}
-	_, err = f.WriteString(SampleFile)
+	_, err = f.WriteString(Sample)
 	if closed := f.Close(); err == nil {
 		err = closed
 	}

@@ -8,8 +8,6 @@ import (
 	"github.com/galeratop/galeratop/internal/textfile"
 )
 
-const byteOrderMark = "\ufeff"
-
 func plainText(path string, data []byte) ([]byte, error) {
 	data, err := textfile.Text(data)
 	if err != nil {

@@ -261,10 +261,10 @@ func TestHostCommandTellsNoneFromLocal(t *testing.T) {
 }
 
 func TestTheSampleIsValidAsItIsAndWithEverythingSwitchedOn(t *testing.T) {
-	if _, err := parseDocument("sample", []byte(SampleFile)); err != nil {
+	if _, err := parseDocument("sample", []byte(Sample)); err != nil {
 		t.Error(err)
 	}
-	all := regexp.MustCompile(`(?m)^#(\S)`).ReplaceAllString(SampleFile, "$1")
+	all := regexp.MustCompile(`(?m)^#(\S)`).ReplaceAllString(Sample, "$1")
 	d, err := parseDocument("sample", []byte(all))
 	if err != nil {
 		t.Fatal(err)

@@ -2,15 +2,6 @@ package console
 
 import "github.com/galeratop/galeratop/ui/draw"
 
-// Ask adds a question, set off from the text around it by a box.
-func (p *Page) Ask(title string, st draw.Style, height int, fill func(*Page)) *Page {
-	b := draw.BoxIn(p.Width, height)
-	b.Word, b.Style = title, st
-	inside := p.Part(b.Width)
-	fill(inside)
-	return p.Add(b.Draw(p.e.Kit, inside.Lines())...)
-}
-
 // Banner adds text on the background of its style. It is not redacted.
 func (p *Page) Banner(st draw.Style, text string) *Page {
 	for _, part := range Prose(text, p.Width-2) {

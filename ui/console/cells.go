@@ -48,17 +48,6 @@ func (e *Env) Plain(name, value string) draw.Fact {
 	return draw.Fact{Name: name, Value: value, St: e.St.Text}
 }
 
-// Quantity makes a fact from a number, coloured above its thresholds.
-//
-// Deprecated: Use Number.
-func (e *Env) Quantity(name, text string, v model.Real, warn, crit float64) draw.Fact {
-	value, st := e.Number(text, v, warn, crit)
-	if v.Known && st == e.St.Dim {
-		st = e.St.Text
-	}
-	return draw.Fact{Name: name, Value: value, St: st}
-}
-
 // DurationStyle returns the style for a statement's running time.
 func (e *Env) DurationStyle(d time.Duration) draw.Style {
 	switch {

@@ -97,29 +97,6 @@ func (e *Env) LongHistory(node string, m metrics.Metric, columns int) ([]model.R
 // SpanLabel formats Span in hours.
 func (e *Env) SpanLabel() string { return strconv.Itoa(int(e.Span/time.Hour)) + "h" }
 
-// LongBars sums LongHistory over all nodes, or takes the maximum if most is set.
-//
-// Deprecated: Use LongHistory.
-func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Real) {
-	for _, n := range e.Snap.Nodes {
-		points, _ := e.LongHistory(n.ID, m, columns)
-		if out == nil {
-			out = make([]model.Real, len(points))
-		}
-		for i, v := range points {
-			combine(&out[i], v, most)
-		}
-	}
-	return out
-}
-
-// TicksPerColumn returns how many whole ticks a column needs for Bars to cover the span of a Plot.
-//
-// Deprecated: No pane draws such bars.
-func (e *Env) TicksPerColumn(columns int) int {
-	return max(1, (e.plotTicks()+columns-1)/max(1, columns))
-}
-
 // Bars returns the latest columns of a graph over some nodes, at a fixed scale. Each is the mean of their sum over
 // ticks ticks, or the maximum if most is set. Graphs use Plot, which chooses the scale.
 func (e *Env) Bars(of []*model.Node, m metrics.Metric, columns, ticks int, most bool) []model.Real {

@@ -16,7 +16,7 @@ func TestLongVariablesDoNotSqueezeTheValuesOfTheEvidence(t *testing.T) {
 		{Node: "db2", Variable: "uuid", Value: uuid},
 	}}
 	for width := MinColumnWidth; width <= 160; width++ {
-		text := strings.Join(e.Evidence(f, width, false), "\n")
+		text := strings.Join(e.FindingPage(width, false).Evidence(f.Evidence).Lines(), "\n")
 		if !strings.Contains(text, uuid) || !strings.Contains(text, variable) {
 			t.Fatalf("something is split or cut at a width of %d:\n%s", width, text)
 		}

@@ -3,7 +3,6 @@ package console
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -30,39 +29,9 @@ func (p *Page) sentence(st draw.Style, text string, width int) draw.Block {
 	return p.e.Sentence(st, text, p.e.Spans(text), min(width, maxProseWidth))
 }
 
-// Beside puts two blocks of lines side by side; the left one is as wide as given.
-//
-// Deprecated: Use Page.Columns.
-func Beside(e *Env, a, b []string, left, width int) []string {
-	first := e.Place(left, max(1, len(a)), draw.Drawn(a...))
-	return e.Fit(e.Place(width, 0, e.Row(draw.ColumnGap, first, draw.Drawn(b...))).Lines(), width, max(len(a), len(b)))
-}
-
 // Heading renders a section heading, after a blank line if spaced is set.
 func (e *Env) Heading(title string, width int, spaced bool) []string {
 	return e.PlanPage(width, spaced).Heading(title).Lines()
-}
-
-// Meaning renders a finding's "What it means" section.
-func (e *Env) Meaning(f *model.Finding, width int, spaced bool) []string {
-	return e.FindingPage(width, spaced).Meaning(f.Why).Lines()
-}
-
-// Evidence renders a finding's evidence as a table.
-func (e *Env) Evidence(f *model.Finding, width int, spaced bool) []string {
-	return e.FindingPage(width, spaced).Evidence(f.Evidence).Lines()
-}
-
-// BulletSection renders a titled bullet list, or nothing if texts is empty.
-//
-// Deprecated: Use Page.List.
-func (e *Env) BulletSection(title string, texts []string, width int, spaced bool) []string {
-	return e.PlanPage(width, spaced).List(title, e.St.Text, texts...).Lines()
-}
-
-// Bullets renders plan texts as a bullet list.
-func (e *Env) Bullets(texts []string, width int, st draw.Style) []string {
-	return e.PlanPage(width, false).Bullets(st, texts...).Lines()
 }
 
 // AppendProse wraps text as Prose does and appends it to lines, with a margin of one cell.

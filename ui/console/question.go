@@ -1,10 +1,6 @@
 package console
 
-import (
-	"time"
-
-	"github.com/galeratop/galeratop/ui/draw"
-)
+import "time"
 
 // ConfirmDelay is how long a prompt is shown before a key counts as an answer. Type-ahead and pasted text were meant
 // for something else.
@@ -24,6 +20,3 @@ func (q *Question) TooSoon(s *Console) bool {
 	q.Early = s.Now().Sub(q.asked) < s.Opt.ConfirmDelay
 	return q.Early
 }
-
-// TooEarly is the message for such a key.
-const TooEarly = draw.TooEarly

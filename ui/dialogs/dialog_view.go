@@ -190,7 +190,7 @@ func (m *DialogMode) question(s *console.Console, width int) []string {
 		return p.Words(s.St.Notice, m.pending).Lines()
 	}
 	if m.Early {
-		p.Note(s.St.Notice, console.TooEarly)
+		p.Note(s.St.Notice, draw.TooEarly)
 	}
 	for i, change := range m.changes[:min(len(m.changes), maxChanges)] {
 		if rest := len(m.changes) - i; i == maxChanges-1 && rest > 1 {

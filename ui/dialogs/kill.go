@@ -33,12 +33,6 @@ func whyNoThread(s *console.Console) string {
 	return ""
 }
 
-// KillSuggester is a pane that suggests a target when nothing is selected: the longest-running statement.
-type KillSuggester interface {
-	ThreadSelector
-	Longest() []threads.Thread // at most one
-}
-
 // ThreadMatcher is a pane in which all threads that match the filter can be killed at once.
 type ThreadMatcher interface {
 	console.Pane

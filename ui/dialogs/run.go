@@ -141,13 +141,6 @@ func (m *RunMode) output(e *console.Env, p *console.Page, height int) {
 	}
 }
 
-// StepLines renders each step with its progress.
-//
-// Deprecated: Use Progress.
-func (m *RunMode) StepLines(e *console.Env, width int) []string {
-	return m.steps(e, e.PlanPage(width, false)).Lines()
-}
-
 // nodeWidth returns the width of the column that names the node of each step.
 func nodeWidth(plan *actions.Plan, width int) (cells int) {
 	for i := range plan.Steps {

@@ -85,7 +85,7 @@ func (k Kit) Box(f Frame, content Block) Block {
 		border := lipgloss.Border{BottomLeft: g[2], BottomRight: g[3], Bottom: g[4], Left: g[5], Right: g[5]}
 		colour := k.St.blocks.ink(f.Style)
 		sides := colour.UnsetForeground().Border(border, false, true, true).Padding(0, 1)
-		inside := placed(f.Width-BoxCells, f.Height-BoxLines, lipgloss.Left, content)
+		inside := placed(f.Width-BoxCells, f.Height-BoxLines, content)
 		return k.topEdge(f, prefix(colour)) + "\n" + sides.Render(inside)
 	})
 }
@@ -147,17 +147,6 @@ func (k Kit) Indent(cells int, b Block) Block {
 
 // Place pads or cuts a block to a size, keeping its top left corner. A height of 0 keeps the block's own.
 func (k Kit) Place(width, height int, b Block) Block {
-	return k.place(layoutPlace, lipgloss.Left, width, height, b)
-}
-
-// Centre is like Place, but a smaller block stands in the middle.
-//
-// Deprecated: Use Place.
-func (k Kit) Centre(width, height int, b Block) Block {
-	return k.place(layoutCentre, lipgloss.Center, width, height, b)
-}
-
-func (k Kit) place(kind layoutKind, at lipgloss.Position, width, height int, b Block) Block {
 	if height == 0 {
 		height = b.height
 	}
@@ -167,11 +156,11 @@ func (k Kit) place(kind layoutKind, at lipgloss.Position, width, height int, b B
 	case width == b.width && height == b.height:
 		return b
 	}
-	key := layout{kind: kind, content: b.text, Frame: Frame{Width: width, Height: height}}
-	return k.cached(key, func() string { return placed(width, height, at, b) })
+	key := layout{kind: layoutPlace, content: b.text, Frame: Frame{Width: width, Height: height}}
+	return k.cached(key, func() string { return placed(width, height, b) })
 }
 
-func placed(width, height int, at lipgloss.Position, b Block) string {
+func placed(width, height int, b Block) string {
 	if b.width == width && b.height == height {
 		return b.text
 	}
@@ -179,5 +168,5 @@ func placed(width, height int, at lipgloss.Position, b Block) string {
 	if b.width > width || b.height > height {
 		text = lipgloss.NewStyle().MaxWidth(width).MaxHeight(height).Render(text)
 	}
-	return lipgloss.Place(width, height, at, at, text)
+	return lipgloss.Place(width, height, lipgloss.Left, lipgloss.Top, text)
 }

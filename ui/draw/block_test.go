@@ -35,7 +35,7 @@ func FuzzBlocksAreRectanglesWithoutForeignSequences(f *testing.F) {
 		words := k.Text("", text, width)
 		box := k.Box(Frame{Title: text, Note: text, Width: width, Height: height}, words)
 		row := k.Row(1, box, k.Indent(2, words))
-		for i, b := range []Block{words, box, row, k.Stack(words, row), k.Place(width, height, row), k.Centre(width, height, words)} {
+		for i, b := range []Block{words, box, row, k.Stack(words, row), k.Place(width, height, row)} {
 			if len(b.Lines()) != b.Height() {
 				t.Errorf("block %d has %d lines and a height of %d", i, len(b.Lines()), b.Height())
 			}

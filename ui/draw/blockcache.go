@@ -15,7 +15,6 @@ const (
 	layoutRow
 	layoutStack
 	layoutPlace
-	layoutCentre
 )
 
 // layout is all that a block's look depends on, within one theme.

@@ -165,11 +165,3 @@ func Interval(d time.Duration) string {
 
 // Seconds converts seconds to a duration.
 func Seconds(v float64) time.Duration { return time.Duration(v * float64(time.Second)) }
-
-// Uptime formats a server's uptime, or returns "" if unknown.
-func Uptime(n model.Num) string {
-	if !n.Known {
-		return ""
-	}
-	return Duration(time.Duration(n.V) * time.Second)
-}

@@ -124,7 +124,7 @@ func TestAMessageThatIsAlwaysRejectedHoldsUpOnlyItsOwnProblem(t *testing.T) {
 }
 
 func TestStoredPagesOpenWhole(t *testing.T) {
-	text, err := os.ReadFile("testdata/pages.json")
+	text, err := os.ReadFile("../../testdata/stored/state/pages.json")
 	var left Stored
 	if err = errors.Join(err, json.Unmarshal(text, &left)); err != nil {
 		t.Fatal(err)

@@ -64,7 +64,7 @@ func (o *Overview) simple() bool {
 		return false
 	}
 	whole := len(s.Components) == 1 && s.Components[0].Primary && len(s.Components[0].Nodes) == len(s.Nodes)
-	return whole && len(s.Transfers) == 0 && len(o.e.Outside()) == 0
+	return whole && len(s.Transfers) == 0
 }
 
 // appendNodes adds the node table. Up to 16 nodes are all shown as long as some statements still fit.

@@ -44,10 +44,6 @@ func (o *Overview) lists(b *statements.BusyRow) bool {
 	return b.Time >= time.Second && (o.copies.Of(b) != nil || o.copies.Unfolded())
 }
 
-// Longest returns nothing: a statement is not to be killed just because it has run longest. A thread that the verdict
-// names is offered with its explanation.
-func (o *Overview) Longest() []threads.Thread { return nil }
-
 // Matching returns the queries that match the filter.
 func (o *Overview) Matching() []threads.Thread {
 	out := make([]threads.Thread, 0, len(o.queries.Rows))

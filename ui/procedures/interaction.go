@@ -268,7 +268,7 @@ func (w *Walkthrough) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return w.Leave(s)
 	}
 	if m := w.shown(); m != nil && w.busy == "" && !w.stepRunning() && needsDecision(m) && s.Now().Sub(w.shownAt) < s.Opt.ConfirmDelay {
-		w.keyNote = console.TooEarly
+		w.keyNote = draw.TooEarly
 		return nil
 	}
 	w.keyNote = ""

@@ -8,11 +8,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Reached returns the limits of its host that a server has reached, or nearly. dirs begins with the data directory.
-func (r *Reader) Reached(ctx context.Context, server Server, dirs []model.Dir) []model.ResourceLimit {
-	return slices.DeleteFunc(r.Limits(ctx, server, dirs), func(l model.ResourceLimit) bool { return !l.Reached() })
-}
-
 // Limits returns what a server uses of each limit of its host. dirs begins with the data directory.
 func (r *Reader) Limits(ctx context.Context, server Server, dirs []model.Dir) []model.ResourceLimit {
 	r.Find(ctx, server)

@@ -80,15 +80,8 @@ func largest(du string, used int64) string {
 	return strings.Join(parts, ", ")
 }
 
-// Unwritable returns some schemas and data files that belong to another user than the server's, and that it cannot
-// write. Call Find or Limits first.
-func (r *Reader) Unwritable(ctx context.Context) (names []string) {
-	names, _ = r.ListUnwritable(ctx)
-	return names
-}
-
-// ListUnwritable is Unwritable, and reports whether the data directory could be searched to its end.
-func (r *Reader) ListUnwritable(ctx context.Context) (names []string, searched bool) {
+// Unwritable is Unwritable, and reports whether the data directory could be searched to its end.
+func (r *Reader) Unwritable(ctx context.Context) (names []string, searched bool) {
 	const script = `cd "$3" || cd "$1" && [ -r . ] && [ -d mysql ] && ` +
 		`find . -maxdepth 2 \( -name lost+found -o -name '.?*' \) -prune -o ` +
 		`\( -type d -o -name '*.ibd' -o -name 'ib[d_]*[0-9]' -o -name grastate.dat -o -name galera.cache \) ` +

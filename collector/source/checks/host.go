@@ -76,7 +76,7 @@ func (c *Site) fileOwners() source.Source {
 				if !reader.Find(ctx, resources.ServerOf(j.Node, j.At)) {
 					return errNoProcess
 				}
-				files, searched := reader.ListUnwritable(ctx)
+				files, searched := reader.Unwritable(ctx)
 				if !searched {
 					return source.Denied("the login may not list the data directory, or that takes too long", "")
 				}

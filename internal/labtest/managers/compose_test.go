@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/ui/cli/inprocess"
@@ -97,7 +98,7 @@ func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
 	l.Run("pause", "db2")
 	program.CommandAt(t, home, nil, "check", "--config", l.config, "shop")
 	l.Run("unpause", "db2")
-	known, err := roster.Default().Read()
+	known, err := roster.File{Path: statefile.In(statefile.Dir(), statefile.Members)}.Read()
 	if err != nil || len(known[0].Nodes) != 3 || known[0].Node("db2:3306") == known[0].Node("db3:3306") {
 		t.Errorf("one is stopped, and one paused: %+v, %v", known, err)
 	}

@@ -76,7 +76,7 @@ func (s *sitting) expectQuestion(ctx context.Context, cause string) *steps.Move 
 
 func (s *sitting) sayMended(m *steps.Move) {
 	s.Helper()
-	if err := s.Answer(m, service.Mended); err != nil {
+	if err := s.Answer(m, actions.Fixed); err != nil {
 		s.Fatal(err)
 	}
 }
@@ -215,7 +215,7 @@ func TestAPlanIsNotRunAfterAnotherFailure(t *testing.T) {
 			t.Fatal(err)
 		}
 		o.ID = service.Start
-		p, err := actions.Declare(s.Runner.Latest(), s.Session, service.Plan(s.Runner.Latest(), s.Session, o), service.Mended)
+		p, err := actions.Declare(s.Runner.Latest(), s.Session, service.Plan(s.Runner.Latest(), s.Session, o), actions.Fixed)
 		if err != nil || p.Refusal() != "" {
 			t.Fatal(err, p)
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/pager"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -151,13 +152,13 @@ func TestOldResultsOpenWhole(t *testing.T) {
 // The record of split brains is opened by a test of package apart.
 func TestAnOldStateDirectoryOpensWhole(t *testing.T) {
 	state := oldStateDir(t)
-	logPath, err := actions.AuditPath()
-	if err != nil {
-		t.Fatal(err)
-	}
+	logPath := statefile.In(state, statefile.Audit)
 	wantWhole(t, state+"/journal-audit.jsonl.state", (&actions.Audit{Path: logPath}).Journal().Read)
-	wantWhole(t, state+"/members.json", roster.Default().Read)
-	wantWhole(t, state+"/acknowledged.json", actions.DefaultAcks().File.Read)
+	wantWhole(t, state+"/members.json", roster.File{Path: statefile.In(state, statefile.Members)}.Read)
+	var acks actions.Acks
+	acks.File.Path = statefile.In(state, statefile.Acks)
+	wantWhole(t, state+"/acknowledged.json", acks.File.Read)
+	wantWhole(t, state+"/pages.json", statefile.File[pager.Stored]{Path: state + "/pages.json"}.Read)
 	wantWhole(t, state+"/lists.json", statefile.File[map[string]map[string]table.Prefs]{Path: state + "/lists.json"}.Read)
 	wantWhole(t, state+"/report.json", statefile.File[gather.Unfinished]{Path: state + "/report.json"}.Read)
 	wantWhole(t, state+"/comparisons.json", func() (map[string]*verify.Checkpoint, error) {

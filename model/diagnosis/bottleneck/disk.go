@@ -174,7 +174,7 @@ func slowDisks(c *comparison) *rule.Bottleneck {
 	if each == 0 || others == nil || notTheDisk {
 		return nil
 	}
-	figure, names := "about "+millis(each)+" for each fsync", c.JoinNames(append(rule.IDs(others), c.own.ID))
+	figure, names := "about "+millis(each)+" for each fsync", c.JoinNames(append(model.IDs(others), c.own.ID))
 	return &rule.Bottleneck{
 		Says: "has a slow disk like the others, " + figure, Subject: names + " have equally slow disks, " + figure,
 		Why: "No single node is to blame: without it, the next one would pause the writers.",
@@ -182,7 +182,7 @@ func slowDisks(c *comparison) *rule.Bottleneck {
 			{Text: "Raise the number of applier threads on all nodes: their commits then share one fsync. " +
 				"It takes effect at once."},
 			step.Cure(model.EffectRelax, "If that is not enough, set innodb_flush_log_at_trx_commit=0 and sync_binlog=0 on "+
-				"all nodes. If all of them then crash at once, the last second of commits is lost.", rule.IDs(c.Nodes)...),
+				"all nodes. If all of them then crash at once, the last second of commits is lost.", model.IDs(c.Nodes)...),
 			{Text: "Check the storage that they share: used-up burst credits, an I/O limit, a failed write cache."},
 		},
 		Shared: true, Action: "appliers", Evidence: []model.Evidence{c.commitEvidence()},

@@ -28,7 +28,7 @@ func findExpired(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "The Galera certificate of " + humanize.Some(rule.NodeNames(nodes)) + " has expired: renew it before any restart"
+	f.Title = "The Galera certificate of " + humanize.Some(model.Names(nodes)) + " has expired: renew it before any restart"
 	f.Since = firstEnd(nodes)
 	step.Set(&f, []step.Step{
 		{Text: "Do not stop or restart any node, " +
@@ -52,7 +52,7 @@ func findExpiring(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "The Galera certificate of " + humanize.Some(rule.NodeNames(nodes)) + " expires in " + humanize.Roughly(firstEnd(nodes).Sub(v.At))
+	f.Title = "The Galera certificate of " + humanize.Some(model.Names(nodes)) + " expires in " + humanize.Roughly(firstEnd(nodes).Sub(v.At))
 	f.Do = []string{galera.RenewCertificate(nodes[0])}
 	return []model.Finding{f}
 }
@@ -63,7 +63,7 @@ func findUnseen(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "It is unknown when the Galera certificate of " + humanize.Some(rule.NodeNames(nodes)) + " expires"
+	f.Title = "It is unknown when the Galera certificate of " + humanize.Some(model.Names(nodes)) + " expires"
 	f.Do = []string{"Let this host reach the members' group port, or set host_command: galeratop then runs openssl s_client on their hosts."}
 	return []model.Finding{f}
 }
@@ -79,7 +79,7 @@ func firstEnd(nodes []*model.Node) time.Time {
 }
 
 func certificateFinding(nodes []*model.Node) model.Finding {
-	f := model.Finding{Nodes: rule.IDs(nodes), Why: certificateMatters}
+	f := model.Finding{Nodes: model.IDs(nodes), Why: certificateMatters}
 	for _, n := range nodes {
 		what, value := "certificate on its group port", "valid until "+n.Certificate.NotAfter.UTC().Format(time.DateTime)+" UTC"
 		switch {

@@ -39,7 +39,7 @@ func findNonDurable(v *rule.View) []model.Finding {
 	if len(nodes) == 0 {
 		return nil
 	}
-	f.Nodes = rule.IDs(nodes)
+	f.Nodes = model.IDs(nodes)
 	f.Title = humanize.Some(names) + " can lose confirmed commits if nodes crash together"
 	f.Why = "They flush commits to disk about once a second. If one node crashes, nothing is lost: the others have the data. " +
 		"If all go down within that second, as in a power cut, the last commits are lost even though clients got an OK for them."

@@ -155,7 +155,7 @@ func findTimeZones(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{
-		Nodes: rule.IDs(known),
+		Nodes: model.IDs(known),
 		Why:   "NOW() depends on the node, and a schema change with DEFAULT NOW() leaves different rows on each.",
 		Do:    []string{"Give all nodes the same default_time_zone in their option files, and the same global time_zone."},
 	}

@@ -209,7 +209,7 @@ func differing(v *rule.View) []model.Finding {
 			for i, part := range order {
 				if missing := settings.MissingItems(e.Name, order[1-i], part); missing != "" {
 					has := values[part]
-					f.Title = e.Name + " differs: " + humanize.Some(rule.NodeNames(has)) + humanize.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
+					f.Title = e.Name + " differs: " + humanize.Some(model.Names(has)) + humanize.Agree(len(has), " lacks ", " lack ") + cutValue(missing)
 				}
 			}
 		}
@@ -272,7 +272,7 @@ func grouped(v *rule.View, of func(*model.Node) string) (values map[string][]*mo
 func describeValues(values map[string][]*model.Node, order []string) string {
 	parts := make([]string, len(order))
 	for i, value := range order {
-		names := rule.NodeNames(values[value])
+		names := model.Names(values[value])
 		parts[i] = humanize.Some(names) + humanize.Agree(len(names), " has ", " have ") + cutValue(value)
 	}
 	return strings.Join(parts, ", ")
@@ -318,7 +318,7 @@ func describeReleases(v *rule.View, servers map[string][]*model.Node, builds []s
 		return describeValues(servers, builds)
 	}
 	oldest := slices.MinFunc(order, func(a, b string) int { return cmp.Compare(model.ParseRelease(a), model.ParseRelease(b)) })
-	names := rule.NodeNames(releases[oldest])
+	names := model.Names(releases[oldest])
 	return humanize.Some(names) + humanize.Agree(len(names), " is", " are") + " still on " + oldest
 }
 

@@ -61,7 +61,7 @@ func knownBugs(v *rule.View) []model.Finding {
 	for _, release := range releases.Keys {
 		nodes := releases.Of[release]
 		f := model.Finding{
-			About: release.String(), Nodes: rule.IDs(nodes),
+			About: release.String(), Nodes: model.IDs(nodes),
 			Evidence: []model.Evidence{rule.Reported(nodes[0], "version", nodes[0].Sample.Server.Version)},
 		}
 		var fixed model.Release
@@ -108,7 +108,7 @@ func findEndOfLife(v *rule.View) []model.Finding {
 		}
 		series := fmt.Sprintf("%s %d.%d", n.Sample.Server.Flavour.Name(), release/10000, release/100%100)
 		out = append(out, model.Finding{
-			About: series, Nodes: rule.IDs(nodes),
+			About: series, Nodes: model.IDs(nodes),
 			Title: fmt.Sprintf("%s reached end of life on %s", series, end.Format("2 January 2006")),
 			Why:   "Newly found bugs, security holes included, are no longer fixed in these servers.",
 			Do: []string{

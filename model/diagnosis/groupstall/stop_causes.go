@@ -166,7 +166,7 @@ func backedUp(n *model.Node) bool {
 // PausedByLock reports whether a node is desynced, and neither by hand, nor for a schema change or an unseen joiner.
 func PausedByLock(v *rule.View, n *model.Node) bool {
 	count := n.Status().DesyncCount.V
-	if manual, _ := galera.DesyncedByHand(n); manual {
+	if manual, _ := n.DesyncedByHand(); manual {
 		count--
 	}
 	if count <= 0 || threads.RunsRSU(n) {

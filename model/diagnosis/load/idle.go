@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model/diagnosis/groupstall"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/diagnosis/step"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/model/overload"
 )
@@ -82,7 +83,7 @@ func offerToClose(f *model.Finding, n *model.Node, list idleList, unused map[str
 func blameIdleOnNode(v *rule.View, n *model.Node, f *model.Finding, pool rule.Pool) int {
 	list := idleList{user: pool.User, listed: rule.Connections(n), left: n.Sample.Processes.Left, at: n.Sample.At}
 	// A pool that works in bursts looks like a leak between two of them. But it does not outgrow a higher limit.
-	isFull := rule.Full(n) || wasJustFull(v, n)
+	isFull := judge.IsFull(n) || wasJustFull(v, n)
 	if isFull && raisedLimit(v, n) > 0 && !v.Past.Idle.WasRaised(n) {
 		list.least = 5 * time.Minute
 	}
@@ -111,7 +112,7 @@ func raisedLimit(v *rule.View, n *model.Node) int64 {
 	if !mostlyIdle || groupstall.SaturationOf(v, n) != nil {
 		return 0
 	}
-	limit := rule.MaxConnections(n)
+	limit := judge.MaxConnections(n)
 	more := min(limit/2, affordableConnections(n))
 	if 20*more < min(limit, 200) { // so few would be taken at once
 		return 0

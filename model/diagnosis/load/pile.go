@@ -61,7 +61,7 @@ func slowNetwork(v *rule.View) []model.Finding {
 		} else if slow := v.Select(v.Sluggish); len(slow) == 1 {
 			blameSluggish(slow[0], f)
 		} else if busy := v.Select(func(n *model.Node) bool { return mayLackCPU(v, n) }); len(busy) > 0 {
-			names := humanize.Some(rule.NodeNames(busy))
+			names := humanize.Some(model.Names(busy))
 			f.Cause, f.Title = model.CauseUndecided, f.Title+"; "+names+" may be too busy to answer"
 			f.Do = append([]string{"First rule out the CPU of " + names + ": a busy node delays messages as a bad link does."}, f.Do...)
 		}

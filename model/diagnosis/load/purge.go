@@ -150,7 +150,7 @@ func purgeIsHeld(f *model.Finding, n *model.Node, length int64, t *openTrx) {
 	if t.p != nil {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "thread", rule.DraftThread(t.p)))
 	}
-	if t.p != nil && threads.Dumps(t.p) {
+	if t.p != nil && threads.DumpsRows(t.p) {
 		f.Do = []string{"It is a dump: let it finish if you can, since an interrupted one has to start over. Purge catches up afterwards."}
 		f.Blame.Spared = t.Thread
 		return

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model/diagnosis/groupstall"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/diagnosis/step"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -37,7 +38,7 @@ func findRejectedClients(v *rule.View) []model.Finding {
 
 // atMaxConnections finds a node with all connections in use, by its status or by our own connection error.
 func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
-	if !rule.Full(n) && !wasJustFull(v, n) {
+	if !judge.IsFull(n) && !wasJustFull(v, n) {
 		return nil
 	}
 	f := &model.Finding{
@@ -54,7 +55,7 @@ func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 		f.Do = append(f.Do, "To investigate now, let galeratop connect through extra_port or admin_port.")
 		return f
 	}
-	limit, open := rule.MaxConnections(n), n.Status().ThreadsConnected
+	limit, open := judge.MaxConnections(n), n.Status().ThreadsConnected
 	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit)
 	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", humanize.Int(limit))}
 	// Where clients wait or work, the finding about that has the cause. So only idle connections count here.
@@ -68,7 +69,7 @@ func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 // wasJustFull reports whether a node hovers at its limit: between two refused logins, some connections are free.
 func wasJustFull(v *rule.View, n *model.Node) bool {
 	refused := func(c *model.Counts) bool { return c.Of[model.CountFull] > 0 }
-	limit := rule.MaxConnections(n)
+	limit := judge.MaxConnections(n)
 	nearly := limit > 0 && 10*n.Status().ThreadsConnected.V >= 9*limit
 	return nearly && slices.ContainsFunc(v.Past.Node(n.ID).Counted.Counts, refused)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Rules are about transactions, clients and hosts: the worst first.
@@ -153,7 +154,7 @@ func findNearlyFull(v *rule.View) []model.Finding {
 }
 
 func connections(n *model.Node) *model.Finding {
-	limit, open := model.N(rule.MaxConnections(n)), n.Status().ThreadsConnected
+	limit, open := model.N(judge.MaxConnections(n)), n.Status().ThreadsConnected
 	own := n.Found.Shares[model.Connections]
 	if limit.V <= 0 || !open.Known || float64(open.V) < cmp.Or(own, fullNotice)*float64(limit.V) {
 		return nil

@@ -79,7 +79,7 @@ func awaitCores(v *rule.View, n *model.Node) {
 // computes leaves out waits, and the work that other rules report.
 func computes(n *model.Node, p *model.Process) bool {
 	atWork := threads.Works(p.State) || p.Evaluates()
-	if !atWork || threads.Dumps(p) || threads.RunsDDL(p) {
+	if !atWork || threads.DumpsRows(p) || threads.RunsDDL(p) {
 		return false
 	}
 	return !mayWaitForRow(n, p)

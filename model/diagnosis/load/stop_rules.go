@@ -45,7 +45,7 @@ func noWrites(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{Title: "No writes for " + humanize.Span(s.Lasts), Since: v.At.Add(-s.Lasts), Timed: true}
-	f.Nodes = rule.IDs(s.Nodes)
+	f.Nodes = model.IDs(s.Nodes)
 	waiting := fmt.Sprintf("%d on %s", s.Waiting, humanize.Some(v.Names(f.Nodes)))
 	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", waiting)}
 	if s.Longest.Thread != nil {

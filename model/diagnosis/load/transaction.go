@@ -216,7 +216,7 @@ func longTransactions(v *rule.View) []model.Finding {
 		v, func(n *model.Node, t openTrx) bool {
 			// history-list and backup name those that hold back the purge, and dumps.
 			works := !t.p.Idle() || t.p.Time < idleBlocking
-			return t.Age >= longAfter && works && !holdsPurge(v, n, t) && !threads.Dumps(t.p)
+			return t.Age >= longAfter && works && !holdsPurge(v, n, t) && !threads.DumpsRows(t.p)
 		},
 		func(n *model.Node, t openTrx) model.Finding {
 			return model.Finding{

@@ -94,7 +94,7 @@ func blameUnknown(f *model.Finding, n *model.Node, lock *stall.Lock, what string
 	}
 	const guess = "If the writers cannot wait, %s. That is a guess: the server does not list its locks."
 	f.Advice[0] = step.Kill(n.ID, p.ID, fmt.Sprintf(guess, killClause(p, sessions)))
-	if threads.Dumps(p) {
+	if threads.DumpsRows(p) {
 		f.Advice = slices.Insert(f.Advice, 1, step.Step{Text: dumpAdvice})
 	}
 }
@@ -140,7 +140,7 @@ func name(id uint64, sessions []*model.Process) string {
 	switch {
 	case len(sessions) == 0:
 		return fmt.Sprintf("thread %d", id)
-	case len(sessions) == 1 && threads.Dumps(sessions[0]):
+	case len(sessions) == 1 && threads.DumpsRows(sessions[0]):
 		return fmt.Sprintf("a dump in thread %d", id)
 	}
 	return "a backup in " + threadList(sessions)
@@ -236,7 +236,7 @@ func advise(n *model.Node, h *threads.Owner, sessions []*model.Process) []step.S
 		)
 	case len(sessions) > 0:
 		steps := []step.Step{step.Kill(n.ID, h.ID, "To let the writes go on, "+killClause(p, sessions)+".")}
-		if threads.Dumps(p) {
+		if threads.DumpsRows(p) {
 			steps = append(steps, step.Step{Text: dumpAdvice})
 		}
 		return steps

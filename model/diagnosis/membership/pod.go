@@ -96,7 +96,7 @@ func probeTooShort(v *rule.View) []model.Finding {
 	return []model.Finding{{
 		Title: fmt.Sprintf("An SST may never finish: it takes about %s, and the %s probe kills a pod after %s",
 			humanize.Roughly(sst.takes), first.Pod.Probe, humanize.Span(first.Pod.ProbeLimit)),
-		Evidence: []model.Evidence{probeEvidence(first), sst.evidence()}, Nodes: rule.IDs(short),
+		Evidence: []model.Evidence{probeEvidence(first), sst.evidence()}, Nodes: model.IDs(short),
 		Why: "A joiner does not answer during its SST. A pod that needs one is killed halfway, starts over and occupies a donor, for ever.",
 		Do:  []string{raiseProbe(first, sst), "Do it while all pods are healthy: the change restarts them, one after the other."},
 	}}

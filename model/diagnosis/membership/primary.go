@@ -275,7 +275,7 @@ func everyNode(v *rule.View, is func(*model.Snapshot, *model.Node) bool) bool {
 
 // nobodyTitle states that the cluster is down only if all hosts say so. Closed ports may be a firewall or a dead tunnel.
 func nobodyTitle(v *rule.View) string {
-	count, who := len(v.Nodes), v.JoinNames(rule.IDs(v.Nodes))
+	count, who := len(v.Nodes), v.JoinNames(model.IDs(v.Nodes))
 	if count > 2 {
 		who = "All " + humanize.Count(count, "node")
 	}
@@ -287,7 +287,7 @@ func nobodyTitle(v *rule.View) string {
 	}
 	waiting := model.NodesWhere(v.Nodes, func(n *model.Node) bool { return runsUnready(v.OutageOf(n.ID)) })
 	if len(waiting) > 0 {
-		return "No node answers; " + v.JoinNames(rule.IDs(waiting)) +
+		return "No node answers; " + v.JoinNames(model.IDs(waiting)) +
 			humanize.Agree(len(waiting), " runs, but has", " run, but have") + " not joined a cluster"
 	}
 	return "No node can be reached; " + judge.Absence(v.Snapshot, v.Nodes)

@@ -218,7 +218,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 	var rest []string
 	for i := range sides {
 		if sides[i].Component != founder.Component {
-			rest = append(rest, rule.NodeNames(sides[i].nodes)...)
+			rest = append(rest, model.Names(sides[i].nodes)...)
 		}
 	}
 	others := humanize.Some(rest)
@@ -281,7 +281,7 @@ func joinSides(sides []side) string {
 	names := make([]string, len(sides))
 	for i := range sides {
 		// Commas would obscure where one side ends.
-		names[i] = strings.Join(rule.NodeNames(sides[i].nodes), "+")
+		names[i] = strings.Join(model.Names(sides[i].nodes), "+")
 		if n := len(sides[i].nodes); n > mostNamed {
 			names[i] = fmt.Sprintf("%s+%d more", sides[i].nodes[0].Name, n-1)
 		}
@@ -317,7 +317,7 @@ func sideEvidence(sides []side) []model.Evidence {
 			out = append(out, rule.Reported(n, "wsrep_last_committed", humanize.Int(last.V)))
 		}
 		if writes := s.writes(); writes.Known {
-			out = append(out, model.Evidence{Node: strings.Join(rule.NodeNames(s.nodes), ", "), Variable: "writes per second", Value: fmt.Sprintf("%.1f", writes.V)})
+			out = append(out, model.Evidence{Node: strings.Join(model.Names(s.nodes), ", "), Variable: "writes per second", Value: fmt.Sprintf("%.1f", writes.V)})
 		}
 	}
 	return out

@@ -22,7 +22,7 @@ func findBrokenTunnel(v *rule.View) []model.Finding {
 	}
 	cut := v.Select(withoutTunnel)
 	return []model.Finding{{
-		Nodes:    rule.IDs(cut),
+		Nodes:    model.IDs(cut),
 		Title:    "The tunnel is broken: the state of the cluster is unknown",
 		Why:      "galeratop reaches the nodes through a bastion, and that way is closed. This says nothing about the servers.",
 		Do:       []string{lockedOut[model.FailTunnel]},

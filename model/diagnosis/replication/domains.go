@@ -30,9 +30,9 @@ func gtidDomains(v *rule.View) []model.Finding {
 	}
 	if !sameSetting(members, name) {
 		return []model.Finding{{
-			Nodes: rule.IDs(members), Evidence: settingEvidence(members, name),
+			Nodes: model.IDs(members), Evidence: settingEvidence(members, name),
 			Title: "Members assign different GTIDs to the same transaction: " + name + " differs",
-			Why: "Replication into the cluster or out of it runs through " + humanize.And(rule.NodeNames(linked)) + ". If it has to move to another member, " +
+			Why: "Replication into the cluster or out of it runs through " + humanize.And(model.Names(linked)) + ". If it has to move to another member, " +
 				"its GTIDs mean something else there: transactions are lost or applied twice.",
 			Do: []string{
 				"Set " + name + " to the same value on all members, in their option files too.",
@@ -93,7 +93,7 @@ func ownDomains(v *rule.View, members []*model.Node) []model.Finding {
 			continue
 		}
 		return []model.Finding{{
-			Nodes: rule.IDs(members), Level: model.LevelNotice, Evidence: append(settingEvidence(members, "gtid_domain_id"), settingEvidence(members[:1], "wsrep_gtid_domain_id")...),
+			Nodes: model.IDs(members), Level: model.LevelNotice, Evidence: append(settingEvidence(members, "gtid_domain_id"), settingEvidence(members[:1], "wsrep_gtid_domain_id")...),
 			Title: "Writes that stay on " + n.Name + " get GTIDs that other members use too",
 			Why: "Writes that stay on one member (wsrep_on=OFF, tables that Galera does not replicate) are numbered in its gtid_domain_id. " +
 				"A replica that moves to another member mistakes that member's local transactions for them, and skips those.",

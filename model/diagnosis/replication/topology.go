@@ -118,7 +118,7 @@ func writableRing(v *rule.View, l *link) *model.Finding {
 	if len(writers) < 2 || writers[0] != l.replica {
 		return nil // report once, on the first node
 	}
-	names, all := rule.NodeNames(writers), "both"
+	names, all := model.Names(writers), "both"
 	if len(writers) > 2 {
 		all = "all"
 	}

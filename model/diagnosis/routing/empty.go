@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // findEmptyPools finds pools in which no server gets clients. Those for writes say more than those for reads.
@@ -85,7 +85,7 @@ func (f *front) absenceOf(r route) absence {
 		return absentUnknown
 	case f.healthy(n, r.Role):
 		return absentByCheck
-	case rule.Full(n):
+	case judge.IsFull(n):
 		return absentAsFull
 	case n.Up() && n.Status().InPrimary() && n.Status().State() == model.StateDonor:
 		return absentAsDonor

@@ -81,7 +81,7 @@ func (f *front) feigned() bool { return f.Active("zombie") || f.Active("certific
 // healthy reports whether nothing about a member is a reason for a balancer to leave it out.
 func (f *front) healthy(n *model.Node, role model.PoolRole) bool {
 	fit := n.Up() && f.ruling.Reason(n.ID, role) == judge.Synced && judge.LagOf(n) < judge.Lagging
-	return fit && !f.feigned() && !rule.Full(n)
+	return fit && !f.feigned() && !judge.IsFull(n)
 }
 
 // mayReturn reports whether a member could be given clients again without harm.

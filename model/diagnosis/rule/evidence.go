@@ -41,9 +41,6 @@ func ConfID(n model.Num) string {
 	return strconv.FormatInt(n.V, 10)
 }
 
-// IDs returns the nodes' IDs, in order.
-func IDs(nodes []*model.Node) []string { return model.IDs(nodes) }
-
 // KnownIDs returns the IDs that are not empty.
 func KnownIDs(ids ...string) []string {
 	var out []string
@@ -62,9 +59,6 @@ func Drain(n *model.Node) string {
 	}
 	return "drain"
 }
-
-// NodeNames returns the nodes' names, in order.
-func NodeNames(nodes []*model.Node) []string { return model.Names(nodes) }
 
 // Proves reports whether a cause is named, and is no guess.
 func Proves(cause model.Cause, rivals []model.Rival) bool { return cause.Decided() && len(rivals) == 0 }

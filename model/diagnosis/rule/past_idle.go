@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 const (
@@ -58,7 +59,7 @@ func (m *Idleness) UnusedAfter(user, host string, watched time.Duration) time.Du
 // WasRaised reports whether a node's max_connections is higher than it was at first.
 func (m *Idleness) WasRaised(n *model.Node) bool {
 	place := m.places[n.ID]
-	return place != nil && MaxConnections(n) > place.firstLimit
+	return place != nil && judge.MaxConnections(n) > place.firstLimit
 }
 
 // Connections returns the clients among a node's listed threads, with their true hosts as far as those are known.
@@ -87,7 +88,7 @@ func (m *Idleness) update(s *model.Snapshot) {
 			continue
 		}
 		if place := m.place(n.ID); n.Sample.At.After(place.at) {
-			place.firstLimit = cmp.Or(place.firstLimit, MaxConnections(n))
+			place.firstLimit = cmp.Or(place.firstLimit, judge.MaxConnections(n))
 			place.update(n.Sample.At, Connections(n), n.Sample.Processes.Left)
 		}
 	}

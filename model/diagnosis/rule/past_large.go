@@ -10,9 +10,6 @@ import (
 	"github.com/galeratop/galeratop/model/threads"
 )
 
-// ManyRows is the number of changed rows from which a write-set counts as large.
-const ManyRows = stall.ManyRows
-
 // largeWrite is a client's transaction that changed many rows, as it was last seen.
 type largeWrite struct {
 	Node, User, query string
@@ -33,7 +30,7 @@ func (l *largeWrites) update(s *model.Snapshot) {
 			continue
 		}
 		for _, t := range n.Sample.Slow.Transactions.Rows {
-			if t.Modified < ManyRows || strings.HasPrefix(t.State, "ROLLING") {
+			if t.Modified < stall.ManyRows || strings.HasPrefix(t.State, "ROLLING") {
 				continue
 			}
 			p := n.Process(t.Thread)

@@ -6,15 +6,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/mark"
 )
-
-// MaxConnections returns a reachable node's max_connections, or 0 if it is unknown.
-func MaxConnections(n *model.Node) int64 { return judge.MaxConnections(n) }
-
-// Full reports whether all of a node's connections are in use, by its status or by our own connection error.
-func Full(n *model.Node) bool { return judge.IsFull(n) }
 
 // Pool is the connections of one account.
 type Pool struct {
@@ -35,14 +28,7 @@ func Pools(n *model.Node) []Pool {
 	return out
 }
 
-// Evidence describes the pool.
-func (p Pool) Evidence(n *model.Node) model.Evidence {
-	e := p.Draft(n)
-	e.Value = mark.Plain(e.Value)
-	return e
-}
-
-// Draft is Evidence for a finding; see package mark.
+// Draft returns the pool as evidence for a finding; see package mark.
 func (p Pool) Draft(n *model.Node) model.Evidence {
 	text := fmt.Sprintf("%s has %d, %d of them idle", mark.User(p.User), p.Connections, p.Idle)
 	if _, whole := n.ClientsByAccount(); !whole {

@@ -18,10 +18,4 @@ func TestCallersGetPlainTextUnlessTheyAskForDrafts(t *testing.T) {
 	if draft := find(&View{Drafts: true})[0]; draft.Title != "by "+mark.User("app") {
 		t.Errorf("%+v", draft)
 	}
-	node := &model.Node{Sample: &model.Sample{}}
-	for _, text := range []string{DescribeThread(&model.Process{User: "app", Query: "DO 1"}), Pool{User: "app"}.Evidence(node).Value} {
-		if text != mark.Plain(text) {
-			t.Errorf("%q is a draft", text)
-		}
-	}
 }

@@ -152,4 +152,4 @@ func (v *View) Select(match func(*model.Node) bool) []*model.Node {
 }
 
 // NodesWhere returns the IDs of the matching nodes, sorted by name.
-func (v *View) NodesWhere(match func(*model.Node) bool) []string { return IDs(v.Select(match)) }
+func (v *View) NodesWhere(match func(*model.Node) bool) []string { return model.IDs(v.Select(match)) }

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/diagnosis/step"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/mark"
 )
 
@@ -67,7 +68,7 @@ func findRefusedLogins(v *rule.View) []model.Finding {
 	var main refusal
 	for _, n := range v.Servers() {
 		found := refusedLogins.proven(v, n)
-		if len(found) == 0 && !rule.Full(n) {
+		if len(found) == 0 && !judge.IsFull(n) {
 			continue
 		}
 		r := refusalOn(v, n)
@@ -108,7 +109,7 @@ func names(v *rule.View, ids []string) string {
 }
 
 func refusalOn(v *rule.View, n *model.Node) refusal {
-	if c := total(v, n); rule.Full(n) || 2*c.Of[model.CountFull] > refused(n.Sample, c) {
+	if c := total(v, n); judge.IsFull(n) || 2*c.Of[model.CountFull] > refused(n.Sample, c) {
 		return refusal{who: ": all connections are in use", evidence: []model.Evidence{rule.Reported(n, "max_connections", "reached")}}
 	}
 	past, counts := &v.Past.Node(n.ID).Counted, total(v, n)

@@ -45,9 +45,9 @@ func findOutage(v *rule.View) []model.Finding {
 	if len(out) == 0 || v.Discovering() || slices.ContainsFunc(v.Nodes, serves) {
 		return nil
 	}
-	who := humanize.Some(rule.NodeNames(out)) + humanize.Agree(len(out), " refuses", " refuse") + " all queries"
+	who := humanize.Some(model.Names(out)) + humanize.Agree(len(out), " refuses", " refuse") + " all queries"
 	f := model.Finding{
-		Nodes: rule.IDs(out), Evidence: closedEvidence(out), Title: "NO NODE SERVES: " + who,
+		Nodes: model.IDs(out), Evidence: closedEvidence(out), Title: "NO NODE SERVES: " + who,
 		Why: "No node is in a Primary Component and ready, so every client gets an error, whichever node it is sent to.",
 		Do: []string{
 			"Use the guided recovery: it compares the nodes' positions and histories before it proposes a step.",
@@ -55,7 +55,7 @@ func findOutage(v *rule.View) []model.Finding {
 		},
 	}
 	if len(unknown) > 0 {
-		f.Title = "No node that answers serves: " + who + "; no answer from " + humanize.Some(rule.NodeNames(unknown))
+		f.Title = "No node that answers serves: " + who + "; no answer from " + humanize.Some(model.Names(unknown))
 		f.Why = "Clients of these nodes get an error. The others may be down, or serve behind a broken network."
 	}
 	return []model.Finding{f}
@@ -67,8 +67,8 @@ func findClosed(v *rule.View) []model.Finding {
 		return nil
 	}
 	return []model.Finding{{
-		Nodes: rule.IDs(out), Evidence: closedEvidence(out),
-		Title: humanize.Some(rule.NodeNames(out)) + humanize.Agree(len(out), " answers, but refuses", " answer, but refuse") + " queries",
+		Nodes: model.IDs(out), Evidence: closedEvidence(out),
+		Title: humanize.Some(model.Names(out)) + humanize.Agree(len(out), " answers, but refuses", " answer, but refuse") + " queries",
 		Why:   "Clients there get error 1047, and a load balancer that checks only the port keeps sending them.",
 		Do:    []string{"Send clients to the nodes that serve.", "Read the end of the error log there."},
 	}}
@@ -82,7 +82,7 @@ func findNoneFit(v *rule.View) []model.Finding {
 	if joining || v.Discovering() || len(members) < 2 {
 		return nil
 	}
-	f := model.Finding{Nodes: rule.IDs(members)}
+	f := model.Finding{Nodes: model.IDs(members)}
 	var reasons []string
 	for _, n := range members {
 		reason := rule.Ruling(v).Reason(n.ID, model.PoolWrites)

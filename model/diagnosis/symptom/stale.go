@@ -23,7 +23,7 @@ func hasApplication(n *model.Node) bool {
 	}
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
 		recent := p.Active() || (p.Idle() && p.Time < inUse)
-		return recent && !slices.Contains(serverSchemas, p.DB) && !threads.Dumps(&p) && !threads.OwnThread(&p, n.Sample)
+		return recent && !slices.Contains(serverSchemas, p.DB) && !threads.DumpsRows(&p) && !threads.OwnThread(&p, n.Sample)
 	})
 }
 
@@ -46,8 +46,8 @@ func findStaleReads(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := model.Finding{
-		Nodes: rule.IDs(readers),
-		Title: "Reads on " + humanize.Some(rule.NodeNames(readers)) + " can be stale: another node takes writes, and wsrep_sync_wait is off",
+		Nodes: model.IDs(readers),
+		Title: "Reads on " + humanize.Some(model.Names(readers)) + " can be stale: another node takes writes, and wsrep_sync_wait is off",
 		Why: "A node applies the writes of others a moment after their commit. An application that writes on one node and reads on " +
 			"another can miss its own rows. That is how Galera works.",
 		Do: []string{
@@ -58,7 +58,7 @@ func findStaleReads(v *rule.View) []model.Finding {
 			{Cause: "clients read without waiting", Check: "a row that was just written is sometimes missing"},
 			{Cause: "their sessions set wsrep_sync_wait, which galeratop cannot see", Check: "the application or its proxy has that setting"},
 		},
-		Evidence: []model.Evidence{rule.Fact("", "clients write on", humanize.And(rule.NodeNames(writers)))},
+		Evidence: []model.Evidence{rule.Fact("", "clients write on", humanize.And(model.Names(writers)))},
 	}
 	for _, n := range readers {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_sync_wait", n.Setting("wsrep_sync_wait")))

@@ -104,7 +104,7 @@ func item(name string, h Hit) document {
 // configKeys takes the comment above a key, or above its group of keys, as its description.
 func configKeys() (all []document) {
 	about, used := "", false
-	for line := range strings.Lines(config.SampleFile) {
+	for line := range strings.Lines(config.Sample) {
 		if comment, is := strings.CutPrefix(line, "# "); is {
 			if used {
 				about, used = "", false
