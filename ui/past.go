@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -216,16 +216,26 @@ func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		}
 		m.of.goTo(at)
 	case name == "enter":
-		at, ok := ParseTime(string(m.Text), s.Present().At)
-		if m.wrong = !ok; ok {
-			s.Mode = nil
-			m.of.goTo(onDay(&m.of.Console, at))
-		}
+		m.goToTyped(s)
 	default:
 		m.wrong = false
 		m.Input.Press(k)
 	}
 	return nil
+}
+
+func (m *timeMode) goToTyped(s *console.Console) {
+	typed, err := timeline.ParseBound(string(m.Text))
+	at := typed.In(time.Local, s.Present().At)
+	m.wrong = err != nil || at.IsZero()
+	if m.wrong {
+		return
+	}
+	if typed.Relative() {
+		at = onDay(&m.of.Console, at)
+	}
+	s.Mode = nil
+	m.of.goTo(at)
 }
 
 // Body leaves the pane visible.
@@ -235,27 +245,8 @@ func (m *timeMode) Body(*console.Console, int, int) []string { return nil }
 func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "@")).Fill("", " ", 2)
 	if m.wrong {
-		l.Put(s.St.Crit, "invalid time: 14:32, 14:32:10, or 3m for three minutes ago")
+		l.Put(s.St.Crit, "invalid time: 14:32, 2026-03-12 14:32, or 3m or 2d for that long ago")
 		return
 	}
 	l.Put(s.St.Dim, "14:32, or 3m for three minutes ago, and Enter; Home first, End last, Esc cancels")
-}
-
-// ParseTime parses a time of day, meaning its last occurrence, or a duration before now.
-func ParseTime(text string, now time.Time) (time.Time, bool) {
-	text = strings.TrimSuffix(strings.TrimSpace(text), " ago")
-	if ago, err := time.ParseDuration(strings.TrimPrefix(text, "-")); err == nil && ago >= 0 {
-		return now.Add(-ago), true
-	}
-	for _, form := range []string{"15:04:05", "15:04"} {
-		if t, err := time.Parse(form, text); err == nil {
-			day := now.Local()
-			at := time.Date(day.Year(), day.Month(), day.Day(), t.Hour(), t.Minute(), t.Second(), 0, day.Location())
-			if at.After(now) {
-				at = at.AddDate(0, 0, -1)
-			}
-			return at, true
-		}
-	}
-	return time.Time{}, false
 }

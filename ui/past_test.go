@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
@@ -43,8 +44,8 @@ func TestATimeOfDayIsTheLastOne(t *testing.T) {
 	for text, want := range map[string]time.Time{
 		"3m": now.Add(-3 * time.Minute), "3m ago": now.Add(-3 * time.Minute), "00:05": now.Add(-5 * time.Minute), "23:50": now.Add(-20 * time.Minute),
 	} {
-		if got, ok := ParseTime(text, now); !ok || !got.Equal(want) {
-			t.Errorf("%s is %v", text, got)
+		if got, err := timeline.ParseBound(text); err != nil || !got.In(time.Local, now).Equal(want) {
+			t.Errorf("%s: got %v and %v, want %v", text, got, err, want)
 		}
 	}
 }
@@ -52,6 +53,8 @@ func TestATimeOfDayIsTheLastOne(t *testing.T) {
 func TestATimeThatIsNotRememberedIsNotTakenForOneThatIs(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(20).Press("@", "5m", "Enter").Notice().Has("no history for").Has("the oldest snapshot, at 12:00:01")
+		s.Press("@", "2d", "Enter").Notice().Has("no history for")
+		s.Press("@", noon.Add(15*time.Second).Local().Format(time.DateTime), "Enter").Has("PAST").Has("12:00:15")
 		s.Press("@", "0s", "Enter").Lacks("PAST").Tick(1).Row(0).Has("12:00:21")
 	})
 }

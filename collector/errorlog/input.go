@@ -8,9 +8,9 @@ import (
 	"io"
 	"iter"
 
+	"github.com/galeratop/galeratop/internal/textfile"
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
-	"golang.org/x/text/encoding/unicode"
 )
 
 // maxLine is where a line is cut. The longest that matter are views which a log collector has put into one line.
@@ -42,19 +42,6 @@ func unpack(r io.Reader) (text io.ReadCloser, err error) {
 	return io.NopCloser(in), nil
 }
 
-// decode returns UTF-8 without a byte order mark. PowerShell's > writes UTF-16.
-func decode(r io.Reader) io.Reader {
-	const mark = "\xef\xbb\xbf"
-	in := bufio.NewReaderSize(r, maxLine)
-	if begins(in, "\xff\xfe") || begins(in, "\xfe\xff") {
-		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(in)
-	}
-	if begins(in, mark) {
-		_, _ = in.Discard(len(mark)) // they are in the buffer
-	}
-	return in
-}
-
 func begins(in *bufio.Reader, magic string) bool {
 	head, _ := in.Peek(len(magic)) // an error comes again with the first read
 	return string(head) == magic
@@ -69,7 +56,7 @@ func Text(r io.Reader) (io.ReadCloser, error) {
 	return struct {
 		io.Reader
 		io.Closer
-	}{decode(text), text}, nil
+	}{textfile.Reader(text), text}, nil
 }
 
 // rawLines yields the lines of a file as they are, and at most one error, last.

@@ -45,10 +45,14 @@ func BoundAt(at time.Time) Bound {
 	return Bound{form: form, text: at.Format(form)}
 }
 
-func (b Bound) dated() bool { return strings.HasPrefix(b.form, time.DateOnly) }
+// IsDay reports whether it is a date without a time.
+func (b Bound) IsDay() bool { return b.form == time.DateOnly }
+
+// Dated reports whether it has a date.
+func (b Bound) Dated() bool { return strings.HasPrefix(b.form, time.DateOnly) }
 
 // Relative reports whether the moment depends on where the data ends.
-func (b Bound) Relative() bool { return b.text != "" && !b.dated() }
+func (b Bound) Relative() bool { return b.text != "" && !b.Dated() }
 
 // In returns the moment. A time of day is its last occurrence before end, and a span counts back from end.
 func (b Bound) In(zone *time.Location, end time.Time) time.Time {
@@ -59,7 +63,7 @@ func (b Bound) In(zone *time.Location, end time.Time) time.Time {
 		return end.Add(-b.back)
 	}
 	at, _ := time.ParseInLocation(b.form, b.text, zone)
-	if b.dated() {
+	if b.Dated() {
 		return at
 	}
 	year, month, day := end.In(zone).Date()

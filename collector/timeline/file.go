@@ -159,7 +159,7 @@ func (r *reading) begin(s *Source, container string) *file {
 func (r *reading) add(f *file, e *event) {
 	started := e.Kind == errorlog.Summary && e.Run.Whole // perhaps only as far as its entrypoint
 	f.server = f.server || started || (e.Kind != errorlog.Summary && e.Kind != errorlog.Trouble)
-	if r.until.dated() && r.zone != nil && len(f.events) > 0 {
+	if r.until.Dated() && r.zone != nil && len(f.events) > 0 {
 		if until := r.until.In(r.zone, time.Time{}); e.At.After(until) && f.events[len(f.events)-1].At.After(until) {
 			return // one later event shows that the log goes on
 		}

@@ -18,7 +18,7 @@ func TestDDLWithoutAJudgementIsUnknown(t *testing.T) {
 		"USER@HOST":    {"--account", ""},
 		"one file":     {"--file", "a", "--file", "b"},
 		"no statement": {"--file", "-"},
-		"UTF-16":       {"--file", program.File(t, "m.sql", "\xff\xfeA\x00")},
+		"UTF-16":       {"--file", program.File(t, "m.sql", "A\x00")},
 		"refused":      {"-e", "DROP TABLE a.b"},
 	} {
 		got := program.CommandWithDialer(t, refuse, append([]string{"ddl", "127.0.0.1"}, args...)...)

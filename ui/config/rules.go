@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/collector/report"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
@@ -33,17 +34,15 @@ func (r ruleLimit) end() (at time.Time, valid bool) {
 	if zoned, is := r.Until.(time.Time); is {
 		return zoned, true
 	}
-	text := strings.Replace(strings.ToUpper(strings.TrimSpace(fmt.Sprint(r.Until))), "T", " ", 1)
-	if day, err := time.ParseInLocation(time.DateOnly, text, time.Local); err == nil {
-		return day.AddDate(0, 0, 1), true
+	until, err := timeline.ParseBound(strings.ToUpper(fmt.Sprint(r.Until)))
+	if err != nil || !until.Dated() {
+		return time.Time{}, false
 	}
-	const minutes, zone = "2006-01-02 15:04", "Z07:00"
-	for _, layout := range []string{time.DateTime, minutes, time.DateTime + zone, minutes + zone} {
-		if at, err := time.ParseInLocation(layout, text, time.Local); err == nil {
-			return at, true
-		}
+	at = until.In(time.Local, time.Time{})
+	if until.IsDay() {
+		return at.AddDate(0, 0, 1), true
 	}
-	return time.Time{}, false
+	return at, true
 }
 
 // maxReason keeps a reason to a line or two of the screen.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/sqlscan"
+	"github.com/galeratop/galeratop/internal/textfile"
 )
 
 // MaxSize is the limit of a file, in bytes.
@@ -18,7 +19,7 @@ const MaxSize = 16 << 20
 var (
 	ErrTooLarge = fmt.Errorf("it is larger than %d MiB: split it, or dump with --no-data", MaxSize>>20)
 	ErrEmpty    = errors.New("it has no statement, and no comment") // the program before a pipe may have failed
-	ErrNotText  = errors.New("it has NUL bytes, so it is UTF-16, compressed or no text: save it as UTF-8")
+	ErrNotText  = errors.New("it has NUL bytes, so it is compressed, no text, or UTF-16 without a byte order mark: save it as UTF-8")
 )
 
 // Why the text of a statement is not what a server would get.
@@ -36,7 +37,7 @@ type Statement struct {
 
 // Read splits a file.
 func Read(r io.Reader) ([]Statement, error) {
-	data, err := io.ReadAll(io.LimitReader(r, MaxSize+1))
+	data, err := io.ReadAll(io.LimitReader(textfile.Reader(r), MaxSize+1))
 	text := string(data)
 	switch {
 	case err != nil:

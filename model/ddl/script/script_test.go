@@ -3,6 +3,7 @@ package script
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -47,7 +48,7 @@ func TestWhatCannotBeReadIsNamed(t *testing.T) {
 	for text, want := range map[string]error{
 		"A 'b; C": ErrUnclosed, "/* A;": ErrUnclosed, "CREATE TRIGGER t BEGIN a; B;": ErrUnclosed,
 		"DROP TABLE a_${b}": ErrPlaceholder, "DROP TABLE `${b}`": ErrPlaceholder, "A '${b}'": nil,
-		"\xff\xfeA\x00": ErrNotText, strings.Repeat(" ", MaxSize+1): ErrTooLarge,
+		"A\x00": ErrNotText, strings.Repeat(" ", MaxSize+1): ErrTooLarge,
 	} {
 		statements, err := Read(strings.NewReader(text))
 		if err == nil {
@@ -73,4 +74,11 @@ func FuzzSplit(f *testing.F) {
 			last = s.Line
 		}
 	})
+}
+
+func TestAFileInUTF16IsReadLikeAnyOther(t *testing.T) {
+	got, err := Read(strings.NewReader("\xff\xfeA\x00;\x00\r\x00\n\x00\xe4\x00"))
+	if want := []Statement{{Line: 1, Text: "A"}, {Line: 2, Text: "ä"}}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %+v and %v, want %+v", got, err, want)
+	}
 }
