@@ -7,9 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/hostport"
-	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/galera"
 )
 
 func (ns nodes) byAddress(address string) *node {
@@ -226,84 +224,6 @@ func (a *assembler) move(n *node, address string) {
 	n.setLink(model.LinkConnecting, time.Now())
 	a.startPollers(n)
 	n.requestPoll(time.Now(), a.rowLimit())
-}
-
-// snapshot assembles and diagnoses the latest state of all nodes.
-func (a *assembler) snapshot(now time.Time) *model.Snapshot {
-	if !a.inKubernetes() {
-		a.nodes.nameUnsampled()
-	}
-	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster}
-	s.MembersFound = !a.discovering && !a.pods.Looking
-	s.Looking = !s.MembersFound || a.pendingProbes > 0
-	for _, n := range a.nodes {
-		s.Nodes = append(s.Nodes, n.view(now))
-	}
-	s.ArbitratorHosts = a.arbitratorHosts(s.Nodes)
-	blameTunnel(s, a.c.options.Tunnel.Broken())
-	// Seeds come first, so they determine the home cluster.
-	if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil && !n.WithoutGalera() }); i >= 0 {
-		s.Home = s.Nodes[i].Sample.Server.ClusterName
-	}
-	disambiguateNames(s.Nodes)
-	slices.SortStableFunc(s.Nodes, func(x, y *model.Node) int {
-		return cmp.Or(humanize.CompareNatural(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
-	})
-	markListed(s.Nodes)
-	s.Cluster = cmp.Or(s.Cluster, s.Home, a.nodes.clusterInFiles())
-	a.usage.fill(s)
-	a.logs.fillUnreached(s)
-	galera.Complete(s)
-	a.fillBalancers(s)
-	a.sources.Fill(s)
-	a.fillPartings(s)
-	a.diagnosis.Limited(a.c.Limits()).Next(s)
-	a.usage.pace(s, model.Subject(a.c.demand.Load()))
-	for _, n := range a.nodes {
-		n.wanted.Store(uint32(s.Wanted[n.id]))
-	}
-	a.logs.update(s)
-	a.sources.Finish(s)
-	s.NotSeen = append(a.failures.unseen(now), s.NotSeen...)
-	a.c.options.Apart.Observe(s)
-	a.sources.Start()
-	return s
-}
-
-// disambiguateNames names servers by address if all they have is a shared host name.
-func disambiguateNames(nodes []*model.Node) {
-	shared := map[string]int{}
-	for _, n := range nodes {
-		shared[n.Name]++
-	}
-	for _, n := range nodes {
-		if shared[n.Name] > 1 && n.Sample != nil && (n.Sample.Server.NodeName == "" || n.Plain()) {
-			n.Name = strings.TrimSuffix(n.Address, ":3306")
-		}
-	}
-}
-
-// markListed marks the nodes that the newest view of a reachable Primary Component names.
-func markListed(nodes []*model.Node) {
-	witnesses := model.NodesWhere(nodes, func(o *model.Node) bool {
-		return o.Up() && o.Status().InPrimary() && !model.Superseded(nodes, o)
-	})
-	for _, n := range nodes {
-		n.Listed = slices.ContainsFunc(witnesses, func(o *model.Node) bool {
-			return o.Status().HasMember(n.HasAddress) || listsByName(o, n)
-		})
-	}
-}
-
-// listsByName reports whether a member's current table has a node that announces no address.
-func listsByName(member, n *model.Node) bool {
-	table := member.Sample.Slow.Members
-	if table == nil || int64(len(table.Rows)) != member.Status().ClusterSize.Or(-1) {
-		return false
-	}
-	return slices.ContainsFunc(table.Rows, func(m model.Member) bool {
-		return isPlaceholder(m.Address) && (m.Name == n.Name || n.IsPeer(model.Peer{Host: m.Name, Port: n.GroupPort()}))
-	})
 }
 
 // isPlaceholder reports whether a server has announced a word for lack of an address, as with bind_address on loopback.
