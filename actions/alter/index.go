@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge/effect"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // The IDs of the actions.
@@ -149,7 +150,7 @@ func (t Turn) queueLasts(s *model.Snapshot) actions.Check {
 	n := s.Node(t.Node)
 	size := func(option string) model.Num {
 		value, _ := n.ProviderOption(option)
-		return galera.ParseSize(value)
+		return settings.ParseSize(value)
 	}
 	option := "gcache.size"
 	if hard := "gcs.recv_q_hard_limit"; size(hard).Or(math.MaxInt64) < size(option).V {

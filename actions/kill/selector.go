@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -48,22 +47,20 @@ const LeastSlow = 20 * time.Millisecond
 
 // expression returns the selector in the filter language.
 func (s *Selector) expression() string {
-	user := "user=" + quoted(s.User)
+	user := "user=" + threadfilter.Quote(s.User)
 	switch {
 	case s.Filter != nil:
 		return s.Filter.String()
 	case s.Idle && s.Host != "" && !s.Broad:
-		return user + " command=Sleep host:" + quoted("^"+regexp.QuoteMeta(s.Host)+`(:\d+)?$`)
+		return user + " command=Sleep host:" + threadfilter.Quote("^"+regexp.QuoteMeta(s.Host)+`(:\d+)?$`)
 	case s.Idle:
 		return user + " command=Sleep"
 	case s.Table != "":
-		reads := " shape:" + quoted(overload.Selects.String()) + " !shape:" + quoted(overload.Locks.String())
-		return user + " table=" + quoted(s.Table) + reads
+		reads := " shape:" + threadfilter.Quote(overload.Selects.String()) + " !shape:" + threadfilter.Quote(overload.Locks.String())
+		return user + " table=" + threadfilter.Quote(s.Table) + reads
 	}
-	return user + " shape=" + quoted(s.Form)
+	return user + " shape=" + threadfilter.Quote(s.Form)
 }
-
-func quoted(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
 
 // Same reports whether two selectors match the same threads.
 func (s *Selector) Same(other *Selector) bool { return s.expression() == other.expression() }

@@ -69,12 +69,11 @@ func isIdentifier(name string) bool {
 
 // inBytes converts a size to bytes, because SET does not accept unit suffixes.
 func inBytes(digits, unit string) (string, error) {
-	n, err := strconv.ParseInt(digits, 10, 64)
-	shift := map[string]uint{"k": 10, "m": 20, "g": 30, "t": 40}[strings.ToLower(unit)]
-	if err != nil || n > (1<<62)>>shift {
+	size := settings.ParseSize(digits + unit)
+	if !size.Known {
 		return "", fmt.Errorf("%s%s is too large", digits, unit)
 	}
-	return strconv.FormatInt(n<<shift, 10), nil
+	return strconv.FormatInt(size.V, 10), nil
 }
 
 // checkOptionType rejects a provider option value whose type differs from the current one's.

@@ -5,10 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 )
@@ -44,19 +43,11 @@ func (m *migration) advise(ctx context.Context, r *Result, t *table, c *ddl.Chan
 	}
 }
 
-var (
-	shellWord    = lazy.Regexp(`^[\w@%+=:,./-]+$`)
-	errNoCommand = errors.New("this statement cannot be passed to it safely")
-)
+var errNoCommand = errors.New("this statement cannot be passed to it safely")
 
 // shellLine quotes a command. It refuses one that could not be shown as it is.
 func shellLine(words []string) (string, error) {
-	for i, w := range words {
-		if !shellWord().MatchString(w) {
-			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
-		}
-	}
-	line := strings.Join(words, " ")
+	line := quote.ShellLine(words)
 	if model.Printable(line, 0) != line {
 		return "", errNoCommand
 	}

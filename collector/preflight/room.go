@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // checkSST fills in the verdict for an SST, checking that it fits on disk.
@@ -60,10 +60,10 @@ const defaultGcache = "128M"
 
 // spaceNeeded returns the space used after an SST: the data plus the node's own files, which more names.
 func (c *analysis) spaceNeeded() (bytes int64, more string) {
-	redo := galera.ParseSize(c.option("innodb_log_file_size")).Or(0)
+	redo := settings.ParseSize(c.option("innodb_log_file_size")).Or(0)
 	more = "the redo log"
 	if c.provider("gcache.dir") == "" && c.provider("gcache.name") == "" {
-		redo += galera.ParseSize(cmp.Or(c.provider("gcache.size"), defaultGcache)).Or(0)
+		redo += settings.ParseSize(cmp.Or(c.provider("gcache.size"), defaultGcache)).Or(0)
 		more = "the gcache and the redo log"
 	}
 	return c.Size.V + redo, more

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
@@ -91,7 +92,7 @@ func (r *run) conclude(ctx context.Context, w *tableRun) error {
 func (r *run) startOver(ctx context.Context, w *tableRun) error {
 	r.progress.Rows -= w.result.Rows
 	r.progress.Resumed -= w.from.Rows
-	sleep(ctx, time.Second) // the DDL may not have reached every server yet
+	backoff.Sleep(ctx, time.Second) // the DDL may not have reached every server yet
 	var t *table
 	redefine := func(n name, servers []*server, defs []*definition) { t = tableOf(n, servers, defs) }
 	err := r.readDefinitionBatch(ctx, []name{w.t.name}, redefine)

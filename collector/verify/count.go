@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/catalog"
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/backoff"
 )
 
 // countPause is the time between two readings of counts that differ.
@@ -23,7 +24,8 @@ func (r *run) countRows(ctx context.Context, tables []*table) error {
 	}
 	r.report("rechecking row counts", "", 0)
 	was, err := r.positions(ctx)
-	for begin, rounds := time.Now(), 0; err == nil && len(doubtful) > 0 && time.Since(begin) < watchTimeout && sleep(ctx, countPause); {
+	begin, rounds := time.Now(), 0
+	for err == nil && len(doubtful) > 0 && time.Since(begin) < watchTimeout && backoff.Sleep(ctx, countPause) {
 		var caught bool
 		if caught, err = r.reached(ctx, was); err == nil {
 			err = r.recount(ctx, doubtful)

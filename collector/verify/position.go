@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -184,10 +185,10 @@ func (r *run) settle(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	sleep(ctx, r.confirmTime(was))
+	backoff.Sleep(ctx, r.confirmTime(was))
 	for begin := time.Now(); ; {
 		has, err := r.reached(ctx, was)
-		if has || err != nil || time.Since(begin) > catchUpTimeout || !sleep(ctx, 100*time.Millisecond) {
+		if has || err != nil || time.Since(begin) > catchUpTimeout || !backoff.Sleep(ctx, 100*time.Millisecond) {
 			return has, err
 		}
 	}

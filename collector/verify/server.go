@@ -179,21 +179,9 @@ func retry(ctx context.Context, do func() error) error {
 	for try := 1; ; try++ {
 		err := do()
 		again := db.IsServerError(err, transientCodes...) && try < maxAttempts || disconnected(err) && try == 1 // only once: a hung server costs a full timeout
-		if !again || !sleep(ctx, pauses.Delay(try-1)) {
+		if !again || !backoff.Sleep(ctx, pauses.Delay(try-1)) {
 			return err
 		}
-	}
-}
-
-// sleep waits for d, and returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

@@ -118,7 +118,7 @@ func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 	var sums []sum
 	for try := range tries {
 		if try > 0 {
-			sleep(ctx, backoff.Range{First: 10 * time.Millisecond, Last: time.Second}.Delay(try))
+			backoff.Sleep(ctx, backoff.Range{First: 10 * time.Millisecond, Last: time.Second}.Delay(try))
 		}
 		var err error
 		var equal bool

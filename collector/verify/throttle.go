@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -94,7 +95,7 @@ func (p *throttle) rest(ctx context.Context) {
 		if left <= 0 {
 			break
 		}
-		sleep(ctx, min(left, max(time.Since(begin), gaugeInterval), pauseInterval))
+		backoff.Sleep(ctx, min(left, max(time.Since(begin), gaugeInterval), pauseInterval))
 	}
 	p.spent = 0
 }
@@ -108,7 +109,7 @@ var errAlone = errors.New("fewer than two servers are left to compare")
 func (p *throttle) wait(ctx context.Context) error {
 	p.rest(ctx)
 	p.first = 0
-	for begin := time.Now(); ctx.Err() == nil; sleep(ctx, 200*time.Millisecond) {
+	for begin := time.Now(); ctx.Err() == nil; backoff.Sleep(ctx, 200*time.Millisecond) {
 		s := p.run.Latest()
 		if s.Tick != p.tick {
 			p.tick = s.Tick

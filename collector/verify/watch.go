@@ -86,7 +86,7 @@ func (r *run) watch(ctx context.Context, tables []*tableRun) error {
 	}
 	open := slices.Clone(tables)
 	for round := 0; err == nil && len(open) > 0 && worthAnother(round, begin, open); round++ {
-		if !sleep(ctx, pauses.Delay(round)) {
+		if !backoff.Sleep(ctx, pauses.Delay(round)) {
 			break
 		}
 		var caught bool

@@ -2,6 +2,7 @@
 package backoff
 
 import (
+	"context"
 	"math/rand/v2"
 	"time"
 )
@@ -21,4 +22,14 @@ func (r Range) Delay(earlier int) time.Duration {
 func (r Range) Jittered(earlier int) time.Duration {
 	delay := r.Delay(earlier)
 	return delay - rand.N(delay/4+1)
+}
+
+// Sleep waits for a delay, and reports whether the context has lasted that long.
+func Sleep(ctx context.Context, delay time.Duration) bool {
+	select {
+	case <-time.After(delay):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }

@@ -90,15 +90,22 @@ func Bytes(n int64) string {
 	if n < 1024 {
 		return Count(int(n), "byte")
 	}
-	v, unit := float64(n)/1024, 0
-	for v >= 1023.5 && unit < 4 {
-		v, unit = v/1024, unit+1
+	figure, prefix := ScaleBytes(float64(n))
+	return figure + " " + prefix + "iB"
+}
+
+// ScaleBytes returns a size of 1024 bytes or more in its binary unit: "1.2" and "K", or "34" and "M".
+func ScaleBytes(size float64) (figure, prefix string) {
+	const prefixes = "KMGTP"
+	size, unit := size/1024, 0
+	for size >= 1023.5 && unit < len(prefixes)-1 {
+		size, unit = size/1024, unit+1
 	}
 	digits := 0
-	if v < 9.95 {
+	if size < 9.95 {
 		digits = 1
 	}
-	return strconv.FormatFloat(v, 'f', digits, 64) + " " + "KMGTP"[unit:unit+1] + "iB"
+	return strconv.FormatFloat(size, 'f', digits, 64), prefixes[unit : unit+1]
 }
 
 // Millis writes a short time: 0.4 ms, 120 ms, 2.8 s.

@@ -1,4 +1,5 @@
-// Package quote puts names and texts into SQL, so that they cannot end early in any sql_mode.
+// Package quote puts names and texts into SQL and into shell commands, so that they cannot end early, in any
+// sql_mode. It also splits command lines.
 package quote
 
 import (

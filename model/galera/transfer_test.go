@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // cached makes a Synced node that holds the write-sets from one seqno to another.
@@ -72,7 +73,7 @@ func TestSizesAreReadAsGaleraPrintsThem(t *testing.T) {
 	for text, want := range map[string]model.Num{
 		"134217728": model.N(128 << 20), "128M": model.N(128 << 20), "1g": model.N(1 << 30), "16K": model.N(16 << 10), "": {}, "M": {}, "-1": {}, "99999999999T": {}, "2X": {},
 	} {
-		if got := ParseSize(text); got != want {
+		if got := settings.ParseSize(text); got != want {
 			t.Errorf("%q is %v", text, got)
 		}
 	}

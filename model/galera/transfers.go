@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
@@ -277,25 +278,8 @@ func ISTSpan(n *model.Node, writesets int64, rate float64) (span time.Duration, 
 
 func gcacheSize(n *model.Node) (bytes int64, ok bool) {
 	text, _ := n.ProviderOption("gcache.size")
-	size := ParseSize(text)
+	size := settings.ParseSize(text)
 	return size.V, size.Known
-}
-
-// ParseSize reads a number of bytes as Galera prints it: 16777216, 128M, 1G.
-func ParseSize(text string) model.Num {
-	text = strings.TrimSpace(text)
-	if text == "" {
-		return model.Num{}
-	}
-	shift := strings.Index("KMGT", strings.ToUpper(text[len(text)-1:])) + 1
-	if shift > 0 {
-		text = text[:len(text)-1]
-	}
-	n := model.ParseNum(text)
-	if !n.Known || n.V < 0 || n.V > 1<<62>>(10*shift) {
-		return model.Num{}
-	}
-	return model.N(n.V << (10 * shift))
 }
 
 // ISTLimit is the longest that an IST keeps the donor desynced and the joiner's port closed. The write-sets are sent

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -173,12 +174,7 @@ func name(text, otherwise string) string {
 }
 
 // quoted returns text as one word for a POSIX shell.
-func quoted(text string) string {
-	if madeOf(text, "-._/:@") {
-		return text
-	}
-	return "'" + strings.ReplaceAll(model.Printable(text, 300), "'", `'\''`) + "'"
-}
+func quoted(text string) string { return quote.Shell(model.Printable(text, 300)) }
 
 // madeOf reports whether text has only ASCII letters, digits and the given signs, and is not empty.
 func madeOf(text, signs string) bool {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // sizes are the settings in bytes. Others that end in _size count threads, entries or rows.
@@ -65,4 +67,21 @@ func TrimCommon(name string, values []string) []string {
 		}
 	}
 	return out
+}
+
+// ParseSize reads a number of bytes as settings have it: 16777216, 128M, 1G.
+func ParseSize(text string) model.Num {
+	text = strings.TrimSpace(text)
+	if text == "" {
+		return model.Num{}
+	}
+	shift := strings.Index("KMGT", strings.ToUpper(text[len(text)-1:])) + 1
+	if shift > 0 {
+		text = text[:len(text)-1]
+	}
+	n := model.ParseNum(text)
+	if !n.Known || n.V < 0 || n.V > 1<<62>>(10*shift) {
+		return model.Num{}
+	}
+	return model.N(n.V << (10 * shift))
 }

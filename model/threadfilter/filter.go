@@ -165,11 +165,11 @@ func (c *term) String() string {
 	text := c.text
 	if c.column == nil {
 		if needsQuotes(text) || strings.HasPrefix(text, "!") || hasColumnPrefix(text) {
-			text = quote(text)
+			text = Quote(text)
 		}
 	} else {
 		if needsQuotes(text) {
-			text = quote(text)
+			text = Quote(text)
 		}
 		text = c.column.Name + c.op + text
 	}
@@ -183,7 +183,8 @@ func needsQuotes(text string) bool {
 	return text == "" || text[0] == '"' || strings.ContainsFunc(text, isSpace)
 }
 
-func quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
+// Quote returns text as one value of a filter.
+func Quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
 
 func isSpace(r rune) bool { return r == ' ' || r == '\t' || r == '\n' || r == '\r' }
 

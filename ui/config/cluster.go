@@ -5,9 +5,9 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/collector/prometheus"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // checkCluster validates what the schema's types cannot.
@@ -79,10 +79,11 @@ func commandWords(v any) ([]string, error) {
 	var words []string
 	switch v := v.(type) {
 	case string:
-		var err error
-		if words, err = splitWords(v); err != nil {
-			return nil, err
+		command := quote.SplitShell(v, invisibleSpaces)
+		if command.Unclosed {
+			return nil, errors.New("a quote is not closed, or a backslash ends the line")
 		}
+		words = command.Words
 	case []any:
 		for _, w := range v {
 			s, ok := w.(string)
@@ -96,45 +97,6 @@ func commandWords(v any) ([]string, error) {
 	}
 	if len(words) == 0 || words[0] == "" {
 		return nil, errors.New("names no program")
-	}
-	return words, nil
-}
-
-// splitWords splits a command line at blanks outside quotes.
-func splitWords(s string) ([]string, error) {
-	var words []string
-	var word strings.Builder
-	var quote rune
-	inWord, escaped := false, false
-	for _, r := range s {
-		switch {
-		case escaped:
-			word.WriteRune(r)
-			escaped = false
-		case r == '\\' && quote != '\'':
-			escaped, inWord = true, true
-		case quote != 0 && r == quote:
-			quote = 0
-		case quote != 0:
-			word.WriteRune(r)
-		case r == '\'' || r == '"':
-			quote, inWord = r, true
-		case isSpace(r):
-			if inWord {
-				words = append(words, word.String())
-				word.Reset()
-				inWord = false
-			}
-		default:
-			word.WriteRune(r)
-			inWord = true
-		}
-	}
-	if quote != 0 || escaped {
-		return nil, errors.New("a quote is not closed, or a backslash ends the line")
-	}
-	if inWord {
-		words = append(words, word.String())
 	}
 	return words, nil
 }

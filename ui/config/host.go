@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // lines returns the unparsed commands by operation.
@@ -112,29 +112,8 @@ func serviceWords(line string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r, found := shellOnly(line); found {
+	if r := quote.SplitShell(line, "").Syntax; r != 0 {
 		return nil, fmt.Errorf("%c means something only to a shell, and none is used: quote it with '', or put the command in a script", r)
 	}
 	return words, nil
-}
-
-// shellOnly returns the first character that a shell would interpret.
-func shellOnly(line string) (found rune, is bool) {
-	var quote rune
-	escaped := false
-	for _, r := range line {
-		switch {
-		case escaped:
-			escaped = false
-		case r == '\\' && quote != '\'':
-			escaped = true
-		case quote != 0 && r == quote:
-			quote = 0
-		case quote == 0 && (r == '\'' || r == '"'):
-			quote = r
-		case quote == 0 && strings.ContainsRune("|;&<>()*?~#!\n", r), quote != '\'' && strings.ContainsRune("$`", r):
-			return r, true
-		}
-	}
-	return 0, false
 }

@@ -17,7 +17,10 @@ func plainText(path string, data []byte) ([]byte, error) {
 }
 
 // isSpace is C's isspace, which the client uses, and the spaces that come along with text copied from a web page.
-func isSpace(r rune) bool { return unicode.IsSpace(r) || r == '\u200b' || r == '\ufeff' }
+func isSpace(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(invisibleSpaces, r) }
+
+// invisibleSpaces come with text that is pasted from a web page.
+const invisibleSpaces = "\u200b\ufeff"
 
 func isTypographicQuote(r rune) bool { return strings.ContainsRune("‘’‚“”„", r) }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -91,16 +92,11 @@ func Bytes(v float64) string {
 	if v < 1024 {
 		return Short(v)
 	}
-	for _, unit := range []string{"K", "M", "G", "T", "P"} {
-		v /= 1024
-		switch {
-		case v < 9.95:
-			return strconv.FormatFloat(v, 'f', 1, 64) + unit
-		case v < 1023.5:
-			return strconv.FormatFloat(v, 'f', 0, 64) + unit
-		}
+	if !(v < 1023.5*(1<<50)) { // also for NaN
+		return "huge"
 	}
-	return "huge"
+	figure, prefix := humanize.ScaleBytes(v)
+	return figure + prefix
 }
 
 // BytesPerSecond formats a throughput.

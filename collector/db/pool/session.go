@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/go-sql-driver/mysql"
 )
@@ -66,7 +67,7 @@ func (c *Session) Take(ctx context.Context) (Conn, error) {
 		if refusal == nil {
 			refusal, giveUp = err, time.Now().Add(patience)
 		}
-		if time.Now().After(giveUp) || sleep(ctx, retry/2+rand.N(retry)) != nil { //nolint:gosec // no secret
+		if time.Now().After(giveUp) || !backoff.Sleep(ctx, retry/2+rand.N(retry)) { //nolint:gosec // no secret
 			return nil, err
 		}
 	}
@@ -178,8 +179,8 @@ func (c *Session) connect(ctx context.Context, s *slot) (Conn, error) {
 		return conn, nil
 	}
 	for p.rests() {
-		if err := sleep(ctx, 10*time.Millisecond); err != nil {
-			return nil, err
+		if !backoff.Sleep(ctx, 10*time.Millisecond) {
+			return nil, ctx.Err()
 		}
 	}
 	dialled := time.Now()
@@ -253,13 +254,4 @@ func (c *Session) Close() {
 	defer c.pool.mutex.Unlock()
 	c.pool.leave(c.slot)
 	c.slot = nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -7,6 +7,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // Option is an option that the server gets at each start.
@@ -102,27 +104,9 @@ func optionsIn(words []string, variable string) []Option {
 	return out
 }
 
-// shellWords splits shell text roughly, after putting in the variables of env.
+// shellWords splits a script roughly, after putting in the variables of env.
 func shellWords(text string, env map[string]string) []string {
-	var words []string
-	var word strings.Builder
-	var within rune
-	for _, r := range expand(text, env) + " " {
-		switch {
-		case r == within:
-			within = 0
-		case within == 0 && (r == '"' || r == '\''):
-			within = r
-		case within == 0 && strings.ContainsRune(" \t\n;\\", r):
-			if word.Len() > 0 {
-				words = append(words, word.String())
-			}
-			word.Reset()
-		default:
-			word.WriteRune(r)
-		}
-	}
-	return words
+	return quote.SplitShell(expand(text, env), ";").Words
 }
 
 func expand(text string, env map[string]string) string {

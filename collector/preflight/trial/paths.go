@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -55,7 +54,7 @@ func (t *trial) unusedKey(ctx context.Context, o Option) {
 // cacheRoom checks that the gcache fits: Galera allocates all of it at the start.
 func (t *trial) cacheRoom(disk host.Part[host.Disk]) {
 	options := model.ProviderOptions(t.values[providerOptions])
-	size := galera.ParseSize(options["gcache.size"])
+	size := settings.ParseSize(options["gcache.size"])
 	elsewhere := cmp.Or(options["gcache.dir"], options["gcache.name"], options["base_dir"], t.absolute(t.values["wsrep_data_home_dir"])) != ""
 	if !size.Known {
 		return
