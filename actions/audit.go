@@ -210,7 +210,7 @@ func (a *auditRun) end(result Result, took time.Duration) error {
 func auditPlanOf(p *Plan, tick uint64) *auditPlan {
 	out := &auditPlan{
 		Title: p.Title, Part: p.Part, Level: int(p.Level), Word: p.Word, Production: p.Session.Production, Tick: tick,
-		Effects: p.Effects, Unknowns: p.Unknowns, Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp, Places: p.Places,
+		Effects: p.Effects(), Unknowns: p.Unknowns(), Verify: p.Verify, Undo: p.Undo, By: p.By, GivenUp: p.GivenUp, Places: p.Places,
 	}
 	checks, steps := p.JSON()
 	for i, c := range p.Checks {

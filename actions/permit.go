@@ -27,7 +27,7 @@ func (p *Plan) CheckPrivileges(s *model.Snapshot, steps []Step) {
 	}
 	if len(f.unsure) > 0 {
 		text := "The account's grants do not tell whether it has the privileges for this on " + humanize.And(f.unsure) + "."
-		p.Unknowns = append(slices.Clone(p.Unknowns), text) // a row's list is shared
+		p.AddUnknown(text)
 	}
 	c := Check{ID: CheckID{Name: "privileges"}, Text: "the account has the privileges for this"}
 	switch {

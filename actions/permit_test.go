@@ -45,8 +45,8 @@ func TestWhatAStatementNeedsDependsOnTheServer(t *testing.T) {
 		if c.lacks != "" {
 			ok = p.RefusalCode() == actions.CodeNoPrivilege && strings.HasSuffix(p.Refusal(), ": GRANT "+c.lacks+" ON *.* TO `a`@`%`")
 		}
-		if !ok || p.Unknowns != nil {
-			t.Errorf("%s with %s on %d: %+v, %q", c.sql, c.has, c.server.Release, p.Checks, p.Unknowns)
+		if !ok || p.Unknowns() != nil {
+			t.Errorf("%s with %s on %d: %+v, %q", c.sql, c.has, c.server.Release, p.Checks, p.Unknowns())
 		}
 	}
 }
@@ -61,8 +61,8 @@ func TestWhatTheGrantsDoNotTellIsNeitherMetNorRefused(t *testing.T) {
 		"a role may have it":   {&model.Grants{Partial: true}, "SHUTDOWN"},
 		"an unknown statement": {&model.Grants{Global: map[string]bool{"SHUTDOWN": true}}, "SHUTDOWN; FLUSH LOGS"},
 	} {
-		if p := planFor(mariaDB(101100), c.grants, c.sql); p.Checks != nil || len(p.Unknowns) != 1 {
-			t.Errorf("%s: %+v, %q", name, p.Checks, p.Unknowns)
+		if p := planFor(mariaDB(101100), c.grants, c.sql); p.Checks != nil || len(p.Unknowns()) != 1 {
+			t.Errorf("%s: %+v, %q", name, p.Checks, p.Unknowns())
 		}
 	}
 }

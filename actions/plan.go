@@ -107,6 +107,7 @@ type Exclusion struct {
 	Code   string // identifies the Reason
 	What   string // "thread 7 on db1 (system user)"
 	Reason string
+	IsNode bool // What is the name of a node, and not a thread
 
 	Target int // index in the plan's subject
 }
@@ -124,15 +125,10 @@ type Plan struct {
 	Checks   []Check
 	Steps    []Step
 	Excluded []Exclusion
-	Effects  []string // what is predicted
-	Unknowns []string // what cannot be known
-	// Risks are those of Effects and Unknowns that say what is lost or at risk, the worst first. They stay on the
-	// screen while the plan is confirmed.
-	Risks []string
-	// Loss is the one of Risks that says which data is lost, or "". A procedure that knows more says so in its place.
-	Loss   string
-	Verify string // how the effect is verified
-	Undo   string // how it is undone; "" when it cannot be
+	// Predictions say what follows from the plan; see AddEffect.
+	Predictions []Prediction
+	Verify      string // how the effect is verified
+	Undo        string // how it is undone; "" when it cannot be
 	// Declared lists the phrases typed to override preconditions.
 	Declared []string
 	// By is the WatchLog.Name of the rule that ordered the plan; "" if a user did.
@@ -183,11 +179,19 @@ func (p *Plan) CertainRefusal() string {
 
 // ShortRefusal is like Refusal, but returns only the evidence, to fit in a list.
 func (p *Plan) ShortRefusal() string {
+	if c := p.RefusingCheck(); c != nil {
+		return c.Evidence
+	}
+	return p.Refused
+}
+
+// RefusingCheck returns the precondition that Refusal names. It is nil if the plan may run, or is Refused.
+func (p *Plan) RefusingCheck() *Check {
 	i := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict != Met && c.Verdict != Waived })
 	if p.Refused != "" || i < 0 {
-		return p.Refused
+		return nil
 	}
-	return p.Checks[i].Evidence
+	return &p.Checks[i]
 }
 
 // refusal says what is wrong, and then what to do. So the evidence of an unmet precondition must be clear without its Text.

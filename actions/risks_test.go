@@ -34,16 +34,12 @@ func TestKillsSettingsAndSchemaChangesNameTheirRisksInAShortPlan(t *testing.T) {
 		hurts[plansOf(t, s, id, s.Nodes[0])[0]] = true
 	}
 	for p, want := range hurts {
-		if got := len(p.Risks) > 0; got != want {
-			t.Errorf("%s: the risks are %q, want some: %t", p.Title, p.Risks, want)
+		if got := len(p.Risks()) > 0; got != want {
+			t.Errorf("%s: the risks are %q, want some: %t", p.Title, p.Risks(), want)
 		}
-		all := slices.Concat(p.Effects, p.Unknowns)
 		lines := 0
-		for _, text := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Risks, p.Effects)))) {
+		for _, text := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Risks(), p.Effects())))) {
 			lines += (len(text) + 71) / 72
-			if !slices.Contains(all, text) {
-				t.Errorf("%s: the risk %q is neither an effect nor an unknown", p.Title, text)
-			}
 		}
 		if lines > 9 {
 			t.Errorf("%s: %d lines follow the title, want at most 9", p.Title, lines)

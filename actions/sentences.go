@@ -10,10 +10,8 @@ import (
 // is left out, because it passes on errors from anywhere.
 func (p *Plan) Split(more ...*string) {
 	drafts := append([]*string{&p.Title, &p.Verify, &p.Undo}, more...)
-	for _, list := range [][]string{p.Effects, p.Unknowns, p.Risks} {
-		for i := range list {
-			drafts = append(drafts, &list[i])
-		}
+	for i := range p.Predictions {
+		drafts = append(drafts, &p.Predictions[i].Text)
 	}
 	for i := range p.Checks {
 		drafts = append(drafts, &p.Checks[i].Text)

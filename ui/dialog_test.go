@@ -148,9 +148,12 @@ func onePlan(*model.Snapshot) *actions.Plan {
 			Node: "db1", Name: "db1", Text: "KILL QUERY ID 7",
 			About: "report: SELECT customer_id, SUM(total) FROM orders WHERE created_at > '2026-01-01' GROUP BY customer_id ORDER BY 2 DESC",
 		}},
-		Effects:  []string{"The client gets error 1317; its transaction stays open and keeps its 12 row locks.", "Nothing is rolled back."},
-		Unknowns: []string{"whether the application begins the same query again"},
-		Verify:   "the next samples of db1 show the thread without this query",
+		Predictions: []actions.Prediction{
+			{Text: "The client gets error 1317; its transaction stays open and keeps its 12 row locks."},
+			{Text: "Nothing is rolled back."},
+			{Text: "whether the application begins the same query again", Unknown: true},
+		},
+		Verify: "the next samples of db1 show the thread without this query",
 	}
 }
 
@@ -365,7 +368,8 @@ func TestARunCanBeCancelledOnce(t *testing.T) {
 func TestPassedChecksAreFoldedUntilTabEvenWhileANameIsTyped(t *testing.T) {
 	plan := func(*model.Snapshot) *actions.Plan {
 		p := onePlan(nil)
-		p.Level, p.Effects = actions.LevelNode, slices.Repeat(p.Effects, 20)
+		p.Level = actions.LevelNode
+		p.AddEffect(slices.Repeat(p.Effects(), 19)...)
 		p.Checks = append(p.Checks, actions.Check{Text: "db3 is stopped", Verdict: actions.Waived})
 		return p
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
@@ -27,7 +28,8 @@ func TestRisksStayOnTheScreenWhateverElseIsShown(t *testing.T) {
 	const danger = "All data of db2 is replaced."
 	plan := func(*model.Snapshot) *actions.Plan {
 		p := manyPlan(nil)
-		p.Effects, p.Risks = append(slices.Repeat([]string{"Something else happens."}, 60), danger), []string{danger}
+		p.Predictions = slices.Repeat([]actions.Prediction{{Text: "Something else happens."}}, 60)
+		p.AddRisk(danger)
 		return p
 	}
 	for _, size := range sizes {
@@ -146,10 +148,18 @@ func TestALossIsSaidOnce(t *testing.T) {
 	p := manyPlan(nil)
 	p.AddLoss(ofPlan)
 	for want, lost := range map[string][]string{ofPlan: nil, ofProcedure: {ofProcedure}} {
-		f := form.Of(p, lost...)
+		f := form.OfStep(p, &steps.Move{Lost: lost})
 		isRepeated := slices.ContainsFunc(f.Summary, func(l form.Line) bool { return l.Text == ofPlan })
-		if !slices.Equal(f.Risks, []string{want}) || isRepeated {
-			t.Errorf("want only %q, got %q and %+v", want, f.Risks, f.Summary)
+		if len(f.Risks) != 1 || f.Risks[0].Text != want || isRepeated {
+			t.Errorf("want only %q, got %+v and %+v", want, f.Risks, f.Summary)
 		}
+	}
+}
+
+func TestNodesThatAreLeftOutAreNamed(t *testing.T) {
+	const reason = "max_connections is 200 already"
+	nodes := []actions.Exclusion{{What: "db2", IsNode: true, Reason: reason}, {What: "db3", IsNode: true, Reason: reason}}
+	if got, want := form.ByReason(nodes), []string{"db2 and db3: " + reason}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -190,8 +190,9 @@ func actMove() *steps.Move {
 				{Text: "no Primary Component exists anywhere", Evidence: "db1, db2 and db3 are stopped", Verdict: actions.Met},
 				{Text: "db2 is the most advanced", Evidence: "48377; db3 48302, db1 48210", Verdict: actions.Met},
 			},
-			Steps:   []actions.Step{{Node: "db2", Name: "db2", Text: "galera_new_cluster", About: "starts the service as the first node"}},
-			Effects: []string{"db2 is Primary alone and takes clients"}, Verify: "samples show db2 Primary and Synced", Undo: "stop it",
+			Steps:       []actions.Step{{Node: "db2", Name: "db2", Text: "galera_new_cluster", About: "starts the service as the first node"}},
+			Predictions: []actions.Prediction{{Text: "db2 is Primary alone and takes clients"}},
+			Verify:      "samples show db2 Primary and Synced", Undo: "stop it",
 		},
 	}
 }

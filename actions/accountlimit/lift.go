@@ -34,7 +34,7 @@ func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []strin
 	p.Add(own)
 	addAlters(p, s, []string{l.node}, l.limits, func(l model.AccountLimit) int64 { return l.Before })
 	p.CheckPrivileges(s, p.Steps)
-	p.Effects = []string{"The account's clients can log in again."}
+	p.AddEffect("The account's clients can log in again.")
 	p.AddRisk("Unless the application is fixed, the overload comes back.")
 	addReach(p, s)
 	p.Verify, p.Undo = "mysql.user is read again.", "Limit the account again."

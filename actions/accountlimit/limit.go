@@ -85,11 +85,11 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 	closing.Target = len(p.Steps)
 	p.Steps = append(p.Steps, closing)
 	const has = "The account has %s on %s now."
-	p.Effects = []string{fmt.Sprintf(has, humanize.Count(v.Connections, "connection"), v.NodeNames(s))}
+	p.AddEffect(fmt.Sprintf(has, humanize.Count(v.Connections, "connection"), v.NodeNames(s)))
 	p.AddRisk("Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
 	v.AddRollback(p)
 	addReach(p, s)
-	p.AddUnknown(kill.IdleUnknown)
+	p.AddUnknownRisk(kill.IdleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
 			"warning, and the key a lifts it. To lift it by hand, run: " +

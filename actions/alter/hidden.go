@@ -45,8 +45,8 @@ func (f *AtOnce) addSnapshotEffects(p *actions.Plan) {
 		return
 	}
 	wait := humanize.Span(snapshotWait)
-	p.Effects = append(p.Effects, "The index is ignored until the older transactions have ended, for up to "+wait+".")
-	p.Effects = append(p.Effects, "Those that have written get "+humanize.Span(writersWait)+", or the index stays ignored.")
+	p.AddEffect("The index is ignored until the older transactions have ended, for up to " + wait + ".")
+	p.AddEffect("Those that have written get " + humanize.Span(writersWait) + ", or the index stays ignored.")
 }
 
 // buildAndReveal runs whichever of the two statements is still needed.

@@ -87,7 +87,7 @@ func addNotes(p *actions.Plan, notes []ddlimpact.Note) (obstacles []string) {
 		case n.Code == ddlimpact.DeletesRows, n.Code == ddlimpact.Diverges, n.Code == ddlimpact.NotReplicated:
 			p.AddRisk(noteOn(on, n.Text))
 		default:
-			p.Effects = append(p.Effects, noteOn(on, n.Text))
+			p.AddEffect(noteOn(on, n.Text))
 		}
 	}
 	return obstacles

@@ -44,7 +44,7 @@ func (f *AtOnce) planRepetition(s *model.Snapshot, session actions.Session) *act
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on asynchronous replicas", f.script()...)
 	p.Subject = f
 	p.AddRisk(FailsCommits)
-	p.Effects = append(p.Effects, "The nodes have the change, and only write the statement to their binary logs.")
+	p.AddEffect("The nodes have the change, and only write the statement to their binary logs.")
 	// Its lock on the table admits readers and writers, so it aborts no open transaction.
 	notes := slices.DeleteFunc(slices.Clone(f.notes), func(n ddlimpact.Note) bool { return n.Code == ddlimpact.Transaction })
 	f.addObstacles(p, notes)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 )
@@ -15,7 +16,10 @@ type Kind uint8
 
 // The kinds of lines, in the order in which they are shown.
 const (
-	Failed Kind = iota
+	NoLoss Kind = iota
+	Lost        // what the procedure says of its step
+	Risk
+	Failed
 	Unproven
 	Effect
 	LeftOut
@@ -33,6 +37,7 @@ var kinds = map[actions.Verdict]Kind{
 }
 
 var labels = [...]string{
+	NoLoss: "LOST", Lost: "LOST", Risk: "RISK",
 	Effect: "effect", LeftOut: "left out", Failed: "FAILED", Unproven: "UNKNOWN", Route: "runs", Command: "",
 	Declared: "declared", Passed: "passed", Unknown: "unknown", Verify: "verify", Undo: "undo",
 }
@@ -54,43 +59,31 @@ func (l *Line) Label() string {
 
 // Form has the parts of a plan in the order in which they are read, between its title and its question.
 type Form struct {
-	Risks    []string // what is lost or at risk; no renderer leaves one out
-	Summary  []Line   // the checks that block the plan, and what it does
+	Risks    []Line // what is lost or at risk; no renderer leaves one out
+	Summary  []Line // the checks that block the plan, and what it does
 	Commands []Line
 	Details  []Line
 }
 
-// Of lays out a plan. lost is what the procedure of the plan says about this step.
-func Of(p *actions.Plan, lost ...string) Form {
+// Of lays out a plan that stands alone.
+func Of(p *actions.Plan) Form { return OfStep(p, &steps.Move{}) }
+
+// OfStep lays out the plan of a procedure's step.
+func OfStep(p *actions.Plan, step *steps.Move) Form {
 	var f Form
-	for _, c := range p.Checks {
-		line := Line{Kind: kinds[c.Verdict], Text: c.Summary()}
-		blocks, isTheRefusal := line.Kind == Failed || line.Kind == Unproven, c.Evidence == p.ShortRefusal()
-		if blocks && !isTheRefusal {
-			f.Summary = append(f.Summary, line)
-		} else {
-			f.Details = append(f.Details, line)
-		}
-	}
+	f.addChecks(p)
 	if len(p.Steps) > 0 {
-		f.Risks = risks(p, lost)
-		f.Summary = append(f.Summary, linesOf(Effect, p.Effects, slices.Concat(f.Risks, p.Risks))...)
+		f.addPredictions(p, step)
+		f.Details = append(f.Details, Line{Kind: Undo, Text: cmp.Or(p.Undo, "This cannot be undone.")})
+		add(&f.Details, Verify, p.Verify)
 	}
 	if len(p.Declared) > 0 {
-		text := `You have declared "` + strings.Join(p.Declared, `" and "`) + `".`
-		f.Summary = append(f.Summary, Line{Kind: Effect, Text: text})
+		add(&f.Summary, Effect, `You have declared "`+strings.Join(p.Declared, `" and "`)+`".`)
 	}
-	f.Summary = append(f.Summary, linesOf(LeftOut, ByReason(p.Excluded), []string{p.Refused})...)
-	f.Commands = linesOf(Route, []string{p.Route}, nil)
+	f.addExclusions(p)
+	add(&f.Commands, Route, p.Route)
 	for i := range p.Steps {
 		f.Commands = append(f.Commands, Line{Kind: Command, Text: p.Steps[i].Text, Step: &p.Steps[i]})
-	}
-	for _, x := range p.Excluded {
-		f.Details = append(f.Details, Line{Kind: LeftOut, Text: x.What + ": " + x.Reason})
-	}
-	if len(p.Steps) > 0 {
-		f.Details = slices.Concat(f.Details, linesOf(Unknown, p.Unknowns, f.Risks), linesOf(Verify, []string{p.Verify}, nil),
-			[]Line{{Kind: Undo, Text: cmp.Or(p.Undo, "This cannot be undone.")}})
 	}
 	byKind := func(a, b Line) int { return cmp.Compare(a.Kind, b.Kind) }
 	slices.SortStableFunc(f.Summary, byKind)
@@ -98,47 +91,100 @@ func Of(p *actions.Plan, lost ...string) Form {
 	return f
 }
 
-// risks includes the harm that the person has accepted on the way to this question. A loss is said once.
-func risks(p *actions.Plan, lost []string) (all []string) {
-	saysLoss := len(lost) > 0 && !slices.Contains(lost, actions.NoLoss)
-	isRepeated := func(text string) bool { return saysLoss && text == p.Loss }
-	texts := slices.Concat(lost, slices.DeleteFunc(slices.Clone(p.Risks), isRepeated))
+// addChecks puts those that block the plan into the summary, except the one that the refusal has named.
+func (f *Form) addChecks(p *actions.Plan) {
+	refusing := p.RefusingCheck()
+	for i, c := range p.Checks {
+		line := Line{Kind: kinds[c.Verdict], Text: c.Summary()}
+		blocks := line.Kind == Failed || line.Kind == Unproven
+		if blocks && &p.Checks[i] != refusing {
+			f.Summary = append(f.Summary, line)
+		} else {
+			f.Details = append(f.Details, line)
+		}
+	}
+}
+
+// addPredictions counts among the risks the harm that the person has accepted on the way to this question.
+func (f *Form) addPredictions(p *actions.Plan, step *steps.Move) {
+	if !step.LosesNothing() || !p.Replaces { // beside "all data is replaced", that would read as a contradiction
+		f.Risks = Losses(step)
+	}
+	for _, x := range p.Predictions {
+		switch {
+		case x.Harm == actions.LosesData && len(step.Lost) > 0: // the procedure knows more
+		case x.Harm != actions.Harmless:
+			f.addRisk(x.Text)
+		case x.Unknown:
+			add(&f.Details, Unknown, x.Text)
+		default:
+			add(&f.Summary, Effect, x.Text)
+		}
+	}
 	for _, c := range p.Checks {
 		for _, w := range c.Waivers {
 			if c.Verdict == actions.Waived && w.Deliberate {
-				texts = append(texts, w.Risk)
+				f.addRisk(w.Risk)
 			}
 		}
 	}
-	for _, text := range texts {
-		if text != actions.NoLoss || !p.Replaces { // beside "all data is replaced", that would read as a contradiction
-			all = lists.AppendNew(all, text)
-		}
-	}
-	return all
 }
 
-func linesOf(kind Kind, texts, except []string) (lines []Line) {
-	for _, text := range texts {
-		if text != "" && !slices.Contains(except, text) {
-			lines = append(lines, Line{Kind: kind, Text: text})
+// addRisk shows a risk once, although the step, its plan and several waivers may all name it.
+func (f *Form) addRisk(text string) {
+	if !slices.ContainsFunc(f.Risks, func(l Line) bool { return l.Text == text }) {
+		add(&f.Risks, Risk, text)
+	}
+}
+
+func (f *Form) addExclusions(p *actions.Plan) {
+	isTheRefusal := len(p.Excluded) == 1 && p.Refused != "" && p.RefusalCode() == p.Excluded[0].Code
+	if !isTheRefusal {
+		for _, text := range ByReason(p.Excluded) {
+			add(&f.Summary, LeftOut, text)
 		}
+	}
+	for _, x := range p.Excluded {
+		add(&f.Details, LeftOut, x.What+": "+x.Reason)
+	}
+}
+
+// Losses returns what a procedure says that its step loses, be it nothing.
+func Losses(step *steps.Move) (lines []Line) {
+	if step.LosesNothing() {
+		return []Line{{Kind: NoLoss, Text: steps.NoLoss}}
+	}
+	for _, text := range step.Lost {
+		add(&lines, Lost, text)
 	}
 	return lines
 }
 
-// ByReason says each reason for an exclusion once.
+func add(lines *[]Line, kind Kind, text string) {
+	if text != "" {
+		*lines = append(*lines, Line{Kind: kind, Text: text})
+	}
+}
+
+// ByReason says each reason for an exclusion once. Nodes are named, and threads are counted.
 func ByReason(all []actions.Exclusion) (texts []string) {
-	var groups lists.Groups[string, string]
+	var groups lists.Groups[string, actions.Exclusion]
 	for _, x := range all {
-		groups.Add(x.Reason, x.What)
+		groups.Add(x.Reason, x)
 	}
 	for _, reason := range groups.Keys {
-		who := groups.Of[reason][0]
-		if count := len(groups.Of[reason]); count > 1 {
-			who = humanize.Count(count, "thread")
-		}
-		texts = append(texts, who+": "+reason)
+		texts = append(texts, who(groups.Of[reason])+": "+reason)
 	}
 	return texts
+}
+
+func who(group []actions.Exclusion) string {
+	if len(group) > 1 && !group[0].IsNode {
+		return humanize.Count(len(group), "thread")
+	}
+	names := make([]string, len(group))
+	for i, x := range group {
+		names[i] = x.What
+	}
+	return humanize.And(names)
 }

@@ -132,10 +132,10 @@ func (k *killPlanner) connectionEffects() {
 			humanize.Number(int(k.rollback), "changed row is", "changed rows are"),
 			actions.Names(k.nodes), span(k.longest)))
 	case !k.trxUnknown:
-		p.Effects = append(p.Effects, "No uncommitted changes were found.")
+		p.AddEffect("No uncommitted changes were found.")
 	}
 	if k.trxUnknown {
-		p.AddUnknown("The open transactions could not be read, so an unknown number of rows is rolled back.")
+		p.AddUnknownRisk("The open transactions could not be read, so an unknown number of rows is rolled back.")
 	}
 	if k.subject.mayClose() {
 		p.AddRisk(EndingOn(k.nodes))
@@ -165,13 +165,13 @@ func (k *killPlanner) queryEffects() {
 	}
 	switch {
 	case k.trxUnknown:
-		p.AddUnknown("The open transactions could not be read. One may stay open and keep its locks.")
+		p.AddUnknownRisk("The open transactions could not be read. One may stay open and keep its locks.")
 	case k.mayStayOpen:
-		p.Unknowns = append(p.Unknowns,
+		p.AddUnknown(
 			"The statement may have started a transaction that stays open and keeps its locks. X would end it.")
 	}
 	if slices.ContainsFunc(k.nodes, LacksQueryIDs) {
-		p.Unknowns = append(p.Unknowns, NoQueryIDs)
+		p.AddUnknown(NoQueryIDs)
 	}
 	k.commonUnknowns()
 }
@@ -191,7 +191,7 @@ func (k *killPlanner) noteBlockers() {
 			known := w.Blocker != 0 && !w.Guessed
 			if known && chosen(w.Waiter) && !chosen(w.Blocker) {
 				const text = "The lock stays, since thread %d on %s is ahead. The Locks pane shows who holds it."
-				k.plan.Effects = append(k.plan.Effects, fmt.Sprintf(text, w.Blocker, n.Name))
+				k.plan.AddEffect(fmt.Sprintf(text, w.Blocker, n.Name))
 				return
 			}
 		}
@@ -204,7 +204,7 @@ func (k *killPlanner) noteSuspects() {
 		for _, w := range threads.Waits(n) {
 			if w.Guessed && w.Kind != model.LockRow && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
 				const text = "It is a guess that thread %d holds the lock. Any other client of %s may hold it."
-				k.plan.AddUnknown(fmt.Sprintf(text, w.Blocker, n.Name))
+				k.plan.AddUnknownRisk(fmt.Sprintf(text, w.Blocker, n.Name))
 				break
 			}
 		}
@@ -215,7 +215,7 @@ func (k *killPlanner) noteSuspects() {
 		for _, w := range locks.Waits {
 			if w.Inferred && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
 				const text = "It is a guess that thread %d holds the row. The queue is too long to ask the server."
-				k.plan.AddUnknown(fmt.Sprintf(text, w.Blocker))
+				k.plan.AddUnknownRisk(fmt.Sprintf(text, w.Blocker))
 				return
 			}
 		}
@@ -226,8 +226,8 @@ func (k *killPlanner) commonUnknowns() {
 	for _, n := range k.nodes {
 		if n.Sample.Processes.OwnOnly {
 			const text = "The account sees only its own threads on %s, since it lacks %s."
-			k.plan.Unknowns = append(k.plan.Unknowns, fmt.Sprintf(text, n.Name, n.Sample.Processes.Grant))
+			k.plan.AddUnknown(fmt.Sprintf(text, n.Name, n.Sample.Processes.Grant))
 		}
 	}
-	k.plan.Unknowns = append(k.plan.Unknowns, "The application may run the statement again.")
+	k.plan.AddUnknown("The application may run the statement again.")
 }

@@ -15,7 +15,7 @@ func (k *killPlanner) checkPrivileges() {
 	})
 	k.plan.CheckPrivileges(k.snapshot, foreign)
 	if slices.ContainsFunc(foreign, func(st actions.Step) bool { return maySpare(k.snapshot.Node(st.Node).Sample) }) {
-		k.plan.Unknowns = append(k.plan.Unknowns,
+		k.plan.AddUnknown(
 			"The KILL fails if the thread's account has SYSTEM_USER, which galeratop's account lacks.")
 	}
 }

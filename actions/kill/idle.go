@@ -41,7 +41,7 @@ func (v *Survey) addSlotEffects(s *model.Snapshot, p *actions.Plan) {
 		}
 		switch listsThem := v.Origin.Balancer == b.Name; {
 		case listsThem && b.ReadOnly == "":
-			p.Effects = append(p.Effects, fmt.Sprintf(frees, b.Name))
+			p.AddEffect(fmt.Sprintf(frees, b.Name))
 		case listsThem, v.Origin.Balancer == "" && (!b.Found.ListsSessions || v.originsErr != nil):
 			p.AddRisk(fmt.Sprintf(keeps, b.Name))
 		}

@@ -43,8 +43,8 @@ func TestFreeSlotsArePromisedOnlyWithAnAdminSocket(t *testing.T) {
 		v := &Survey{Selector: Selector{Nodes: []string{server.ID}}, Origin: model.ClientOrigin{Balancer: c.through}}
 		p := &actions.Plan{}
 		v.addSlotEffects(&model.Snapshot{Nodes: []*model.Node{server}, Balancers: []model.Balancer{b}}, p)
-		warns := len(p.Risks) > 0
-		if cures := len(p.Effects) > 0 && !warns; cures != c.cures || warns != c.warns {
+		warns := len(p.Risks()) > 0
+		if cures := len(p.Effects()) > 0 && !warns; cures != c.cures || warns != c.warns {
 			t.Errorf("%s: promises %v and warns %v, want %v and %v", name, cures, warns, c.cures, c.warns)
 		}
 	}

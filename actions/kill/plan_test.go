@@ -334,8 +334,8 @@ func TestTheFirstLineOfAPlanNamesTheDangerOfItsKill(t *testing.T) {
 			if dangerous := name != "a plain statement"; (len(want) == 1) != dangerous || p.Refusal() != "" {
 				t.Fatalf("%s: dangers %q, refusal %q", name, want, p.Refusal())
 			}
-			if !slices.Equal(p.Risks[:len(want)], want) {
-				t.Errorf("%s: the plan begins with %q, want %q", name, p.Risks[0], want)
+			if !slices.Equal(p.Risks()[:len(want)], want) {
+				t.Errorf("%s: the plan begins with %q, want %q", name, p.Risks()[0], want)
 			}
 		}
 	}

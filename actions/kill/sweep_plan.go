@@ -80,7 +80,7 @@ func (v *Survey) MayRepeat(s *model.Snapshot) bool {
 
 func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
 	if order.throttles {
-		p.Effects = append(p.Effects, "The oldest copy on each node runs on, so some clients are served.")
+		p.AddEffect("The oldest copy on each node runs on, so some clients are served.")
 	}
 	switch {
 	case v.Idle && v.victims == 0 && v.spared[inUse] == 0 && v.spared[mayHold] > 0:
@@ -93,7 +93,7 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
 	case order.Lasts > 0 && !v.MayRepeat(s):
 		p.Reject(actions.NewRefusal(codeOrderedKills, inOrder+". Kill once, and fix the statement or the application"))
 	case order.Lasts > 0:
-		p.Effects = append(p.Effects, order.Duration())
+		p.AddEffect(order.Duration())
 	case v.victims == 0 && !v.Idle:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
 	}
@@ -125,21 +125,21 @@ func (v *Survey) addIdleEffects(p *actions.Plan) {
 	const text = "Those idle for %s are closed, now %d of the account's %d. " +
 		"A client that uses one again gets an error."
 	p.AddRisk(fmt.Sprintf(text, humanize.Span(v.leastIdle()), v.victims, v.Connections))
-	p.AddUnknown(IdleUnknown)
+	p.AddUnknownRisk(IdleUnknown)
 	parts, spared := v.sparedParts()
 	if rest := v.Connections - v.victims - spared; rest > 0 {
 		parts, spared = append(parts, humanize.Number(rest, "is", "are")+" busy or from another host"), spared+rest
 	}
 	addSpared(p, parts, humanize.Number(spared, "connection stays", "connections stay")+" open")
 	if v.Origin.Session != 0 {
-		p.Effects = append(p.Effects, "The admin port of "+v.Origin.Balancer+" closes them, which frees its pool.")
+		p.AddEffect("The admin port of " + v.Origin.Balancer + " closes them, which frees its pool.")
 	}
 	if !v.Broad {
-		p.Effects = append(p.Effects, "The key + also closes the idle connections from other hosts.")
+		p.AddEffect("The key + also closes the idle connections from other hosts.")
 	}
 	if v.originsErr != nil {
 		why := mark.Message(model.Printable(v.originsErr.Error(), 200))
-		p.Unknowns = append(p.Unknowns, "It is not known which hosts are behind a balancer ("+why+").")
+		p.AddUnknown("It is not known which hosts are behind a balancer (" + why + ").")
 	}
 }
 
@@ -156,7 +156,7 @@ func (v *Survey) sparedParts() (parts []string, total int) {
 
 func addSpared(p *actions.Plan, parts []string, lead string) {
 	if len(parts) > 0 {
-		p.Effects = append(p.Effects, lead+": "+humanize.And(parts)+".")
+		p.AddEffect(lead + ": " + humanize.And(parts) + ".")
 	}
 }
 
@@ -185,14 +185,14 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	killed := humanize.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
 	p.AddRisk(killed + ". " + EndingOn(v.NodesIn(s)))
 	if v.sparesTransactions() {
-		p.Effects = append(p.Effects, "A copy inside a transaction may be other work, so only + kills it.")
+		p.AddEffect("A copy inside a transaction may be other work, so only + kills it.")
 	} else {
 		v.AddRollback(p)
 	}
 	parts, spared := v.sparedParts()
 	addSpared(p, parts, humanize.Number(spared, "more copy is", "more copies are")+" left alone")
 	if v.Writes {
-		p.Unknowns = append(p.Unknowns, InDoubt)
+		p.AddUnknown(InDoubt)
 	}
 }
 
@@ -203,7 +203,7 @@ func (v *Survey) AddRollback(p *actions.Plan) {
 	case v.price.unknown:
 		p.AddRisk("InnoDB does not list all transactions, so an unknown number of rows is rolled back.")
 	case v.price.rows == 0:
-		p.Effects = append(p.Effects, "No uncommitted changes were found."+spared)
+		p.AddEffect("No uncommitted changes were found." + spared)
 	default:
 		p.AddRisk(humanize.Number(int(v.price.rows), "changed row is", "changed rows are") + " rolled back." + spared)
 	}
@@ -218,7 +218,7 @@ func (v *Survey) NewPlan(s *model.Snapshot, session actions.Session) *actions.Pl
 	}
 	if err := errors.Join(v.unread...); err != nil {
 		text := "the threads could not be read on " + mark.Message(model.Printable(err.Error(), 300))
-		p.Unknowns = []string{humanize.Sentence(text)}
+		p.AddUnknown(humanize.Sentence(text))
 		if len(v.Nodes) == 0 {
 			p.Reject(actions.NewRefusal(actions.CodeUnreachable, text))
 		}

@@ -169,21 +169,21 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 	p := &actions.Plan{
 		Action: "arm-watch-rule", Title: "Arm the watch rule: " + w.Rule.Text, Cluster: cmp.Or(sess.Cluster, s.Cluster),
 		Level: sess.Raise(actions.LevelNode), Word: "arm", Checks: []actions.Check{seen.RefusedAs("preview-too-short")},
-		Effects: []string{
-			fmt.Sprintf("The rule disarms itself after %d kills within a minute.", MaxPerMinute),
-			"The rule spares protected threads and stored procedures.",
-		},
 		Verify: "The top line of the screen shows that the rule is armed, and counts its kills. " +
 			"Each kill is checked like a manual one, and goes to the audit log. " +
 			"Nothing is killed while the screen is frozen, or without fresh data.",
 		Undo: "W and then d disarms the rule, and so does closing this console. Its kills cannot be undone.",
 	}
+	p.AddEffect(
+		fmt.Sprintf("The rule disarms itself after %d kills within a minute.", MaxPerMinute),
+		"The rule spares protected threads and stored procedures.",
+	)
 	p.AddRisk(Dangers(model.NodesWhere(s.Nodes, (*model.Node).Up), overload.NoSign, false)...)
 	p.AddRisk("This console kills every match without asking.")
 	if w.Rule.Kind == Query {
 		p.AddRisk(EndingOn(model.NodesWhere(s.Nodes, (*model.Node).Up)))
 	}
-	p.AddUnknown("The rule may match more than the preview has shown.")
+	p.AddUnknownRisk("The rule may match more than the preview has shown.")
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come
 	for i := range w.Hits {

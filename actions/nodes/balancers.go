@@ -79,7 +79,7 @@ func (c *rowCase) describeShift(p *actions.Plan) {
 		p.Add(check)
 	}
 	p.Part, p.Places = c.drain.order.Part, c.drain.first.Planned()
-	p.Effects = append(p.Effects, c.shift.Effects()...)
+	p.AddEffect(c.shift.Effects()...)
 	p.AddRisk(c.shift.Risks()...)
 	if len(c.drain.first.Steps) > 0 {
 		p.Verify = c.shift.Verification()

@@ -116,7 +116,7 @@ func destinations(p *actions.Plan) string {
 func TestAStopSaysWhichBalancersStillSendClients(t *testing.T) {
 	w := behindTwo()
 	states(w, 1, model.BackendDraining, model.BackendActive)
-	risks := strings.Join(planned(w, actions.Session{}, "stop", "").Risks, " ")
+	risks := strings.Join(planned(w, actions.Session{}, "stop", "").Risks(), " ")
 	if strings.Contains(risks, "lb1") || !strings.Contains(risks, "lb2") {
 		t.Errorf("want only lb2 among the risks: %s", risks)
 	}

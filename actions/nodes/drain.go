@@ -143,15 +143,15 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 	}
 	switch {
 	case maintenance:
-		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, send "+c.node.Name+" no new clients.")
+		p.AddEffect("ProxySQL, and clustercheck since 2022, send " + c.node.Name + " no new clients.")
 	case desync:
 		p.AddRisk(c.node.Name + " may fall behind, and a balancer may close its connections.")
-		p.Effects = append(p.Effects, c.node.Name+" becomes Donor/Desynced, so clustercheck, ProxySQL and MaxScale "+
+		p.AddEffect(c.node.Name + " becomes Donor/Desynced, so clustercheck, ProxySQL and MaxScale " +
 			"take it out, unless they allow donors.")
 	}
-	p.Effects = append(p.Effects, c.node.Name+" stays a member, keeps its vote and keeps applying writes.")
+	p.AddEffect(c.node.Name + " stays a member, keeps its vote and keeps applying writes.")
 	if !c.shift.Complete() {
-		p.Unknowns = append(p.Unknowns, "It is unknown how soon a load balancer that galeratop cannot change "+
+		p.AddUnknown("It is unknown how soon a load balancer that galeratop cannot change " +
 			"notices, and where it sends the clients.")
 	}
 }
@@ -195,13 +195,13 @@ func describeUndrain(c *rowCase, p *actions.Plan) {
 	if !c.drain.first.Begun() { // stopping half way would leave the balancers at odds
 		p.Add(fitToServe(c))
 	}
-	p.Effects = append(p.Effects, c.node.Name+" accepts clients again.")
+	p.AddEffect(c.node.Name + " accepts clients again.")
 	if c.split() {
 		p.AddRisk("In this split brain, what clients write on " + c.node.Name + " is lost unless its side is kept.")
 	}
 	c.describeShift(p)
 	if !c.shift.Complete() {
-		p.AddUnknown("A balancer that fails back to " + c.node.Name + " may leave clients on its backup, " +
+		p.AddUnknownRisk("A balancer that fails back to " + c.node.Name + " may leave clients on its backup, " +
 			"which makes two writers.")
 	}
 }

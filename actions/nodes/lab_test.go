@@ -200,7 +200,7 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	p := mustRun(console, "db3", "stop", "", "db1 and db2 are still Primary")
-	if text := strings.Join(p.Effects, "\n"); !strings.Contains(text, "a single crash can then cost quorum") {
+	if text := strings.Join(p.Effects(), "\n"); !strings.Contains(text, "a single crash can then cost quorum") {
 		t.Errorf("it forecast:\n%s", text)
 	}
 	actiontest.Must(t, c.Node(3).Stop(t.Context())) // its process ends a little after its port is closed

@@ -127,9 +127,10 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	}
 	p := &actions.Plan{
 		Action: row.id, Cluster: cmp.Or(session.Cluster, c.Cluster), Level: session.Raise(row.level),
-		Unknowns: slices.Clone(row.unknowns), Verify: row.verify, Declared: c.declared,
+		Verify: row.verify, Declared: c.declared,
 		Subject: subject, Tick: c.Tick, Session: session,
 	}
+	p.AddUnknown(row.unknowns...)
 	if c.node == nil {
 		p.Title = row.formatTitle(subject.node, subject.value)
 		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
@@ -176,12 +177,12 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 
 // describe adds the row's effects and risks.
 func (c *rowCase) describe(p *actions.Plan) {
-	p.AddUnknown(c.row.unknownRisks...)
+	p.AddUnknownRisk(c.row.unknownRisks...)
 	if c.node.Sample == nil {
 		return
 	}
 	if c.row.effects != nil {
-		p.Effects = append(p.Effects, c.row.effects(c.Case)...)
+		p.AddEffect(c.row.effects(c.Case)...)
 	}
 	if c.row.risks != nil {
 		p.AddRisk(c.row.risks(c.Case)...)

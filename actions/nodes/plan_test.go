@@ -139,7 +139,7 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		}
 		word := map[actions.Level]string{actions.LevelYes: "db1", actions.LevelNode: "db1", actions.LevelCluster: "shop"}[c.level]
 		if p.Refusal() != "" || strings.Join(runs, "; ") != c.runs || p.Level != c.level || p.Word != word ||
-			!strings.Contains(strings.Join(p.Effects, "; "), c.effect) || !strings.Contains(p.Undo, c.undo) {
+			!strings.Contains(strings.Join(p.Effects(), "; "), c.effect) || !strings.Contains(p.Undo, c.undo) {
 			t.Errorf("%s on %s: %s\nundo %q", c.id, c.flavour, actiontest.PlanText(p), p.Undo)
 		}
 	}

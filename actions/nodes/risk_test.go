@@ -27,8 +27,8 @@ func TestEveryActionThatCanHurtHasARisk(t *testing.T) {
 		galera.Complete(w.Snapshot)
 		p := Plan(w.Snapshot, actions.Session{}, "db2", row.id, values[row.id])
 		actiontest.CheckRisks(t, p, !slices.Contains(harmless, row.id))
-		if row.does.Elects() && p.Risks[0] != effect.SplitBrain {
-			t.Errorf("%s: the first risk is %q, want the split brain", row.id, p.Risks[0])
+		if row.does.Elects() && p.Risks()[0] != effect.SplitBrain {
+			t.Errorf("%s: the first risk is %q, want the split brain", row.id, p.Risks()[0])
 		}
 	}
 }

@@ -136,11 +136,11 @@ func TestATransactionThatASimulatedLinkStoppedAtIsSkipped(t *testing.T) {
 			}
 		}
 		p := mustRun(c, "db2", "skip-transaction", "", "Both threads run")
-		if !slices.ContainsFunc(p.Effects, func(e string) bool {
+		if !slices.ContainsFunc(p.Effects(), func(e string) bool {
 			return strings.Contains(e,
 				"The whole cluster then differs")
 		}) {
-			t.Errorf("%q", p.Effects)
+			t.Errorf("%q", p.Effects())
 		}
 	})
 }

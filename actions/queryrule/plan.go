@@ -108,7 +108,7 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 	p.Reject(o.whyNot(s, form))
 	relieves := slices.ContainsFunc(o.Instances, func(one Instance) bool { return !one.standsBy && one.obstacle == nil })
 	if relieves && !session.ReadOnly {
-		p.Effects = append(p.Effects, j.Duration())
+		p.AddEffect(j.Duration())
 	}
 	if relieves || session.ReadOnly { // otherwise they are the refusal
 		for _, text := range o.obstacles() {
@@ -127,13 +127,13 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 		const text = "Each copy outside a transaction fails within %[1]s, with error 9001 or 9006. Any other client " +
 			"also waits only %[1]s for a connection."
 		p.AddRisk(fmt.Sprintf(text, balancer.ShortWait))
-		p.Effects = append(p.Effects, "A transaction that has begun is left alone.")
+		p.AddEffect("A transaction that has begun is left alone.")
 	} else {
 		p.AddRisk("Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
 		if o.setsAutocommit {
 			p.AddRisk("A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
 		}
-		p.Effects = append(p.Effects, "A copy that is prepared, or has a ? in its text, runs on.")
+		p.AddEffect("A copy that is prepared, or has a ? in its text, runs on.")
 	}
 	if slices.ContainsFunc(o.Digests, func(d balancer.Digest) bool { return d.Cut }) {
 		p.AddRisk("ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
@@ -144,7 +144,7 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 		saved = "The peers in the ProxySQL Cluster take over the rule and its removal, and save both to disk. " +
 			"Their own pending edits are lost."
 	}
-	p.Effects = append(p.Effects, "Copies that already run are left to end. "+saved)
+	p.AddEffect("Copies that already run are left to end. " + saved)
 }
 
 // ByHand returns the statements for the admin ports, if nothing is in the way of a plan but our own privileges.

@@ -37,14 +37,16 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule model.QueryRul
 	}
 	p.Verify = "The rules at runtime are read again."
 	if rule.By == "" {
-		p.Title, p.Effects = "Put back the pending edits that galeratop has set aside", []string{"Nothing is loaded."}
+		p.Title = "Put back the pending edits that galeratop has set aside"
+		p.AddEffect("Nothing is loaded.")
 		return p
 	}
-	p.Effects = []string{"Digest " + rule.Digest + " of " + mark.User(rule.User) + " reaches the servers again."}
+	p.AddEffect("Digest " + rule.Digest + " of " + mark.User(rule.User) + " reaches the servers again.")
 	if rule.Wait > 0 {
-		p.Effects = append(p.Effects, "Clients wait "+humanize.Span(rule.Wait)+" for a connection again.")
+		p.AddEffect("Clients wait " + humanize.Span(rule.Wait) + " for a connection again.")
 	}
-	p.Effects, p.Undo = append(p.Effects, "Other people's pending edits stay pending."), "Add the rule again."
+	p.AddEffect("Other people's pending edits stay pending.")
+	p.Undo = "Add the rule again."
 	p.AddRisk("Unless the statement is fixed, the overload comes back.")
 	p.Split()
 	return p

@@ -143,6 +143,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 func (ms members) refusePlan(m steps.Move) *steps.Move {
 	reason := m.Plan.Refusal()
 	m.Kind, m.Means, m.Will, m.Lost, m.GivesUp, m.Covers = steps.Refused, reason, nil, nil, nil, nil
+	m.Lossless = false
 	m.Code = m.Plan.RefusalCode()
 	members := ms.inState(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {

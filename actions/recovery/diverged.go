@@ -76,7 +76,7 @@ func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
 				"The clients of " + n.Name + " are disconnected.",
 				"In the next step, its data is copied, and it rejoins by SST.",
 			},
-			Lost: noLoss(),
+			Lossless: true,
 		})
 	case unresponsive:
 		m := &steps.Move{

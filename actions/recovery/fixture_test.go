@@ -239,7 +239,7 @@ func signature(m *steps.Move) string {
 // moveText renders everything that a move shows.
 func moveText(m *steps.Move) string {
 	lines := append([]string{signature(m), m.Title, m.Means}, m.Will...)
-	lines = append(lines, m.Lost...)
+	lines = append(lines, m.Losses()...)
 	for _, r := range m.Found {
 		lines = append(lines, r.Node+" "+r.Variable+" "+r.Value)
 	}

@@ -97,7 +97,7 @@ func damagedMember(w *world) *steps.Move {
 			"After the SST that follows, the rows of tables that are not InnoDB exist only in the copy of its data.",
 			"If " + n.Name + " has been repaired, leave this recovery, and run galeratop verify.",
 		},
-		Lost: noLoss(),
+		Lossless: true,
 	})
 }
 

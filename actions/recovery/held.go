@@ -108,7 +108,7 @@ func warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 	}
 	const text = "The data of %s is lost if Puppet or a reboot starts it, so disable those now. " +
 		"galeratop cannot hold the node: %v"
-	m.Lost = withRisk(m.Lost, humanize.Sentence(fmt.Sprintf(text, n.Name, n.reading.NoHold)))
+	m.Lost = slices.Insert(m.Lost, 0, humanize.Sentence(fmt.Sprintf(text, n.Name, n.reading.NoHold)))
 	m.Agreed = m.Agreed && n.reading.Service.HoldFile() == ""
 	return m
 }

@@ -18,7 +18,7 @@ func (t fixture) lose(i int) {
 }
 
 func warnsOfDB3(m *steps.Move) bool {
-	return slices.Contains(m.Plan.Effects, effect.ReturnWarning("db3"))
+	return slices.Contains(m.Plan.Effects(), effect.ReturnWarning("db3"))
 }
 
 func TestALostNodeThatMayBeAheadIsKeptOutByANewHistory(t *testing.T) {
@@ -28,7 +28,7 @@ func TestALostNodeThatMayBeAheadIsKeptOutByANewHistory(t *testing.T) {
 	expect(t, "by default", m, "full-crash act bootstrap-anew db2")
 	expect(t, "instead", m.Instead, "full-crash act mark-bootstrap db2")
 	if warnsOfDB3(m) || !warnsOfDB3(m.Instead) {
-		t.Errorf("only the plan that keeps the history needs the warning: %q, %q", m.Plan.Effects, m.Instead.Plan.Effects)
+		t.Errorf("only the plan that keeps the history needs the warning: %q, %q", m.Plan.Effects(), m.Instead.Plan.Effects())
 	}
 
 	w.Readings["db2:3306"].State.Options.Value.Values["wsrep_provider_options"] = "gcache.name=../elsewhere"

@@ -133,7 +133,8 @@ func (g *managers) handOver(m *steps.Move, n *node, task playbook.Task) *steps.M
 		out.Title = "Have " + who + " restart " + n.Name
 		out.Tell(task, n.Node)
 	case playbook.Hold:
-		out.Title, out.Lost = "Have "+who+" stop "+names(about)+", whose writes are given up", noLoss()
+		out.Title = "Have " + who + " stop " + names(about) + ", whose writes are given up"
+		out.Lost, out.Lossless = nil, true
 		out.Will = slices.Insert(out.Will, 0, dataStays(names(about)))
 		out.Tell(task, modelNodes(about)...)
 	default:

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/splitbrain"
@@ -90,7 +89,7 @@ func TestASingleNode(t *testing.T) {
 			t.status(3, "wsrep_local_state", "1", "wsrep_cluster_status", "non-Primary")
 			t.running(3)
 			t.addFinding("joiner-stuck", "db3:3306")
-		}, "joining act service-stop db3: no-donor", []string{actions.NoLoss}},
+		}, "joining act service-stop db3: no-donor", []string{steps.NoLoss}},
 		{"a donor serves nobody", newFixture(3), func(t fixture) { t.addFinding("donor-stuck", "db2:3306") }, "stuck-donor ask read: (db2)", nil},
 		{"its script still runs", newFixture(3), func(t fixture) {
 			t.running(2).State.Server.Value.Scripts = []string{"812"}

@@ -177,7 +177,7 @@ func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.M
 			"When no server waits for its cluster any more, the cluster is bootstrapped from " + from + ", " +
 				"and the other nodes join it.",
 		},
-		Lost: noLoss(),
+		Lossless: true,
 	})
 }
 

@@ -52,7 +52,7 @@ func leftovers(w *world) *steps.Move {
 					"gvwstate.dat is removed. The databases of " + n.Name + " are not touched.",
 					n.Name + " is then started, and joins the other nodes.",
 				},
-				Lost: noLoss(),
+				Lossless: true,
 			})
 		}
 		return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
@@ -62,7 +62,7 @@ func leftovers(w *world) *steps.Move {
 				"These files are removed: " + humanize.And(left) + ".",
 				"The data of " + n.Name + " is incomplete, so it is then started and gets an SST.",
 			},
-			Lost: noLoss(),
+			Lossless: true,
 		})
 	}
 	return nil

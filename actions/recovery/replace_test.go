@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
@@ -78,7 +77,7 @@ func TestAnSSTKeepsEveryDatabase(t *testing.T) {
 		w := oneStopped()
 		w.crashed(3, 5).State.Empty = empty
 		m := w.next()
-		if m.Kind != steps.Act || service.Copies(m.Plan) == empty || slices.Contains(m.Lost, actions.NoLoss) {
+		if m.Kind != steps.Act || service.Copies(m.Plan) == empty || m.LosesNothing() {
 			t.Errorf("empty is %v: want one step that copies any database and promises nothing: %s", empty, moveText(m))
 		}
 	}

@@ -1,11 +1,5 @@
 package recovery
 
-import (
-	"slices"
-
-	"github.com/galeratop/galeratop/actions"
-)
-
 // A sentence that ends in a command has no full stop, which would be copied with the command.
 
 const (
@@ -15,14 +9,6 @@ const (
 
 // quoted sets the words that a person is to type apart from their sentence.
 func quoted(words string) string { return `"` + words + `"` }
-
-func noLoss() []string { return []string{actions.NoLoss} }
-
-// withRisk puts a risk before the losses of a step, which then no longer claims to have none.
-func withRisk(lost []string, text string) []string {
-	losses := slices.DeleteFunc(slices.Clone(lost), func(s string) bool { return s == actions.NoLoss })
-	return append([]string{text}, losses...)
-}
 
 func lostWithout(n *node) string {
 	return "If you go on without " + n.Name + ", the writes that only it has are lost."

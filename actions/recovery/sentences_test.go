@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
@@ -16,7 +15,7 @@ var wholeSentence = regexp.MustCompile(`^([A-Z0-9]|db\d).*\.$`)
 func expectLossesToStandAlone(t *testing.T, name string, m *steps.Move) {
 	t.Helper()
 	for ; m != nil; m = m.Instead {
-		if slices.Contains(m.Lost, actions.NoLoss) && len(m.Lost)+len(m.GivesUp) > 1 {
+		if m.LosesNothing() && len(m.GivesUp) > 0 {
 			t.Errorf("%s: a step that loses nothing gives up %v, and loses %q", name, m.GivesUp, m.Lost)
 		}
 		for _, text := range m.Lost {
@@ -28,12 +27,6 @@ func expectLossesToStandAlone(t *testing.T, name string, m *steps.Move) {
 	}
 }
 
-func TestARiskTakesThePlaceOfNoLoss(t *testing.T) {
-	if got := withRisk(noLoss(), noneServes); !slices.Equal(got, []string{noneServes}) {
-		t.Errorf("want only the risk, got %q", got)
-	}
-}
-
 func TestACountOfOwnWritesIsExactOnlyIfAllWereRead(t *testing.T) {
 	n := newWorld(newFixture(3).Evidence).members[2]
 	n.ownLine = ownLine{counted: true, count: 829}
@@ -42,5 +35,12 @@ func TestACountOfOwnWritesIsExactOnlyIfAllWereRead(t *testing.T) {
 	partial := n.uniqueWrites(nil)
 	if exact == partial || !strings.Contains(exact, "829") || !strings.Contains(partial, "829") {
 		t.Errorf("want two sentences with the count, got %q and %q", exact, partial)
+	}
+}
+
+func TestARiskTakesThePlaceOfNoLoss(t *testing.T) {
+	m := steps.Move{Lossless: true, Lost: []string{noneServes}}
+	if got := m.Losses(); m.LosesNothing() || !slices.Equal(got, []string{noneServes}) {
+		t.Errorf("want only the risk, got %q", got)
 	}
 }

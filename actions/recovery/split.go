@@ -123,7 +123,7 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		"The clients of " + n.Name + " are disconnected, and its writes are saved for galeratop salvage.",
 		dataStays(n.Name),
 	}
-	m.Lost = noLoss()
+	m.Lost, m.Lossless = nil, true
 	for _, side := range m.Sides {
 		if line := w.ownLines[cmp.Or(side.Nodes...)]; line.counted {
 			m.Will = append(m.Will, "These writes were made only on "+side.Names+" ("+line.text+").")
@@ -136,11 +136,11 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		if refusal := w.keptCannotStart(); refusal != nil {
 			return refusal
 		}
-		m.Lost = withRisk(m.Lost, noneServes)
+		m.Lost = slices.Insert(m.Lost, 0, noneServes)
 	}
 	keptIsClosed := w.keptSideIsClosed(w.Snapshot)
 	if keptIsClosed {
-		m.Lost = withRisk(m.Lost, "No node serves clients after the last stop, "+
+		m.Lost = slices.Insert(m.Lost, 0, "No node serves clients after the last stop, "+
 			"because the side that is kept is closed.")
 	}
 	if !w.hasHostAccess() {

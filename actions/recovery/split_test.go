@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -62,7 +61,7 @@ func TestASplitBrain(t *testing.T) {
 		{"the other side is stopped", split(), func(t fixture) {
 			t.Choices.Keep, t.Choices.Losers = "db2:3306",
 				[]string{"db3:3306"}
-		}, "split-brain act service-stop db3: given-up", []string{actions.NoLoss}},
+		}, "split-brain act service-stop db3: given-up", []string{steps.NoLoss}},
 		{"a silent member was named", split(), func(t fixture) {
 			t.gone(1)
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}

@@ -140,7 +140,7 @@ func joining(w *world) *steps.Move {
 				Code: "no-donor", Title: "Stop " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
 				Will: []string{n.Name + " serves no clients yet. It is stopped, checked and started again, " +
 					"and then asks for a donor again."},
-				Lost: noLoss(),
+				Lossless: true,
 			})
 		}
 	}
@@ -204,7 +204,7 @@ func (x *transfer) idleDonor(t *model.Transfer) *steps.Move {
 			"It has to be restarted, which is possible once no node is joining.",
 		Will: []string{joiner.Name + " serves no clients yet. It is started again after the restart of " +
 			donor.Name + "."},
-		Lost: noLoss(),
+		Lossless: true,
 	})
 }
 

@@ -122,8 +122,8 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	f, writers, title := a.view.atOnce, fixedWriters(s, o, a.view.copies), alter.Title(o.Index.IndexChange)
 	if o.Index.AtOnce && f != nil {
 		plan := f.Plan(s, a.Session)
-		out.Title, out.Turns, out.Lost = plan.Title+": all writes wait for "+f.Stall.String(), nil, plan.Risks
-		harmless := slices.DeleteFunc(plan.Effects, func(text string) bool { return slices.Contains(plan.Risks, text) })
+		out.Title, out.Turns, out.Lost = plan.Title+": all writes wait for "+f.Stall.String(), nil, plan.Risks()
+		harmless := plan.HarmlessEffects()
 		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)
 		out.Means = "Node by node, " + priceByNode(writers, f)
 		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordNodeByNode)

@@ -386,8 +386,8 @@ func TestAStartSaysSoIfNoLogShowsWhereTheNodeWrote(t *testing.T) {
 		s.addRun(service.Stop, "db3", "done", time.Minute)
 		s.stop()
 		s.Snapshot.Untraced = c.untraced
-		if p := s.next(t).Plan; strings.Contains(strings.Join(p.Risks, " "), galera.UnknownLineage) != c.doubt {
-			t.Errorf("without the logs of %v: %q", c.untraced, p.Unknowns)
+		if p := s.next(t).Plan; strings.Contains(strings.Join(p.Risks(), " "), galera.UnknownLineage) != c.doubt {
+			t.Errorf("without the logs of %v: %q", c.untraced, p.Unknowns())
 		}
 	}
 }

@@ -49,10 +49,10 @@ func describeBootstrap(c *hostCase, p *actions.Plan) {
 		at = fmt.Sprintf("seqno %d", own.Seqno)
 	}
 	if c.startsHistory() {
-		say(p, c.node.Name+" becomes Primary alone with its data of "+at+", and takes writes.",
+		p.AddEffect(c.node.Name+" becomes Primary alone with its data of "+at+", and takes writes.",
 			"A new history begins at seqno 0, so other nodes can join only by SST.")
 	} else {
-		say(p, c.node.Name+" becomes Primary alone at "+at+", and takes writes.",
+		p.AddEffect(c.node.Name+" becomes Primary alone at "+at+", and takes writes.",
 			"The other nodes join when they are started, one by one.")
 	}
 	dead := c.dead()

@@ -74,7 +74,7 @@ func nothingOutside(c *hostCase) actions.Check {
 	return actions.Require(true, text, "no option or link puts any outside the data directory")
 }
 
-func describeCopy(c *hostCase, p *actions.Plan) { say(p, c.copyText()) }
+func describeCopy(c *hostCase, p *actions.Plan) { p.AddEffect(c.copyText()) }
 
 // copyText says where the copy is, how large it is, and how it is removed.
 func (c *hostCase) copyText() string {

@@ -33,7 +33,7 @@ func (c *hostCase) mayHang() bool {
 // describeEvidence is for a row whose task keeps the evidence.
 func describeEvidence(c *hostCase, p *actions.Plan) {
 	if c.mayHang() {
-		say(p, "First, the process list, InnoDB status, thread states and log are saved here, if available within 3 s.")
+		p.AddEffect("First, the process list, InnoDB status, thread states and log are saved here, if available within 3 s.")
 	}
 }
 

@@ -23,7 +23,7 @@ var fileRows = []*hostRow{
 		about: "reads the position from InnoDB: briefly starts the server in a mode that only prints it", level: actions.LevelYes,
 		does: effect.Adjusts, checks: []hostCheck{serverStopped, noTransferRuns},
 		tasks:      []task{recoverTask},
-		describe:   func(_ *hostCase, p *actions.Plan) { say(p, "InnoDB replays its log, and no data is changed.") },
+		describe:   func(_ *hostCase, p *actions.Plan) { p.AddEffect("InnoDB replays its log, and no data is changed.") },
 		verify:     "The server prints its position.",
 		concurrent: true, // on a large server it takes as long as a start after a crash
 	},
@@ -33,7 +33,7 @@ var fileRows = []*hostRow{
 		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks, lastChecks: []hostCheck{notMarkedYet},
 		tasks: []task{markTask},
 		describe: func(c *hostCase, p *actions.Plan) {
-			say(p, "A bootstrap from "+c.node.Name+" is no longer refused.")
+			p.AddEffect("A bootstrap from " + c.node.Name + " is no longer refused.")
 		},
 		verify: "grastate.dat is read again.",
 		undo:   "Set safe_to_bootstrap back to 0 by hand.",
@@ -82,7 +82,7 @@ var fileRows = []*hostRow{
 		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, []hostCheck{hasLeftovers, hasNoDonor}),
 		tasks: []task{changeTask(clearLeftovers, isClear, "")},
 		describe: func(c *hostCase, p *actions.Plan) {
-			say(p, "The data of "+c.node.Name+" is not touched.")
+			p.AddEffect("The data of " + c.node.Name + " is not touched.")
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
 				p.AddRisk("The last SST was not finished, so the next start needs a full copy.")
 			}
@@ -299,7 +299,7 @@ func describeSST(c *hostCase, p *actions.Plan) {
 	}
 	c.describeLoss(p)
 	if last := humanize.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == LossEmpty {
-		say(p, last)
+		p.AddEffect(last)
 	} else {
 		p.AddRisk(last)
 	}

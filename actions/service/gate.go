@@ -176,12 +176,12 @@ func writesSaved(c *hostCase) actions.Check {
 func (c *hostCase) describeLoss(p *actions.Plan) {
 	switch v := c.loss(); v.Kind {
 	case LossEmpty:
-		say(p, "No copy of "+c.node.Name+" is kept, since "+v.Why+".")
+		p.AddEffect("No copy of " + c.node.Name + " is kept, since " + v.Why + ".")
 		return
 	case LossWrites:
 		p.AddLoss("Writes that only " + c.node.Name + " has are lost.")
 		if c.reading().Unsaved == "" {
-			say(p, "The writes that only "+c.node.Name+" has are saved for galeratop salvage.")
+			p.AddEffect("The writes that only " + c.node.Name + " has are saved for galeratop salvage.")
 		}
 	case LossRestored:
 		p.AddLoss("What was restored on " + c.node.Name + " is lost, since " + v.Why + ".")

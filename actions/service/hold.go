@@ -65,7 +65,7 @@ func describeHold(c *hostCase, p *actions.Plan) {
 	switch {
 	case !c.holds():
 	case c.holdFile() != "":
-		say(p, c.node.Name+" is held from now on, so neither Puppet nor a reboot can start it.")
+		p.AddEffect(c.node.Name + " is held from now on, so neither Puppet nor a reboot can start it.")
 	default:
 		text := "Nothing keeps Puppet or a reboot from starting " + c.node.Name + "."
 		if why := c.reading().NoHold; why != nil {

@@ -76,8 +76,8 @@ func TestAPlanKnowsOfLocks(t *testing.T) {
 		t.Errorf("another node's lock: %s", free.Refusal())
 	}
 	m.readings[0].NoLock = errors.New("flock is missing")
-	if p := m.plan(actions.Session{}, RecoverPosition); p.Refusal() != "" || len(p.Unknowns) != len(free.Unknowns)+1 {
-		t.Errorf("without flock: %q, unknowns %q", p.Refusal(), p.Unknowns)
+	if p := m.plan(actions.Session{}, RecoverPosition); p.Refusal() != "" || len(p.Unknowns()) != len(free.Unknowns())+1 {
+		t.Errorf("without flock: %q, unknowns %q", p.Refusal(), p.Unknowns())
 	}
 }
 

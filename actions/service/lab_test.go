@@ -50,7 +50,7 @@ func sameRows(t *testing.T, c *cluster.Cluster) {
 // predicts asserts that the plan predicts text.
 func predicts(c *actiontest.Console, p *actions.Plan, text string) {
 	c.T.Helper()
-	if all := strings.Join(p.Effects, "; "); !strings.Contains(all, text) {
+	if all := strings.Join(p.Effects(), "; "); !strings.Contains(all, text) {
 		c.T.Errorf("%s predicts %q, which lacks %q", p.Title, all, text)
 	}
 }

@@ -223,9 +223,9 @@ func describeLeave(c *hostCase, p *actions.Plan) {
 	p.AddRisk(actions.LeavingClients(c.node.Name, nodes.Connections(c.node)))
 	p.AddRisk(slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
 	if dirty := progress.Dirty(c.node); dirty > 0 {
-		say(p, "Before it exits, the server writes about "+humanize.Bytes(dirty)+" of dirty pages.")
+		p.AddEffect("Before it exits, the server writes about " + humanize.Bytes(dirty) + " of dirty pages.")
 	}
 	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
-		say(p, actions.LeavingQuorum(q.Without(c.node.ID)), c.joinText(c.forecast(), "rejoins"))
+		p.AddEffect(actions.LeavingQuorum(q.Without(c.node.ID)), c.joinText(c.forecast(), "rejoins"))
 	}
 }

@@ -69,10 +69,11 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 	row := c.subject.row
 	p := &actions.Plan{
 		Action: row.id, Cluster: cmp.Or(session.Cluster, c.Cluster), Level: session.Raise(row.level),
-		Unknowns: slices.Clone(row.unknowns), Verify: row.verify, Undo: row.undo, Declared: c.declared,
+		Verify: row.verify, Undo: row.undo, Declared: c.declared,
 		Subject: c.subject, Tick: c.Tick, Session: session,
 		Host: c.subject.order.Node, Replaces: row.replaces, Outside: c.subject.outside,
 	}
+	p.AddUnknown(row.unknowns...)
 	if c.node == nil {
 		p.Title = strings.ReplaceAll(row.title, "{node}", c.subject.order.Node)
 		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
@@ -104,20 +105,17 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 func (c *hostCase) describe(p *actions.Plan, read bool) {
 	row := c.subject.row
 	if row.does.Elects() {
-		p.AddUnknown(effect.SplitBrain)
+		p.AddUnknownRisk(effect.SplitBrain)
 	}
 	switch {
 	case slices.ContainsFunc(p.Checks, forbidsStart):
-		say(p, "No effect is predicted until preflight lets "+c.node.Name+" start.")
+		p.AddEffect("No effect is predicted until preflight lets " + c.node.Name + " start.")
 	case read:
 		row.describe(c, p)
 		p.AddRisk(c.lostEvents()...)
 	}
 	c.addUnknowns(p, read)
 }
-
-// say adds effects that are no risks.
-func say(p *actions.Plan, texts ...string) { p.Effects = append(p.Effects, texts...) }
 
 var (
 	// transports are the programs of a host command that lead to another host or into a container.
@@ -259,21 +257,21 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 func (c *hostCase) addUnknowns(p *actions.Plan, read bool) {
 	if o := c.subject.order.Others; o != nil {
 		for _, run := range o.Interrupted {
-			p.AddUnknown(humanize.Join("A run may have been left half done when its console died.", run))
+			p.AddUnknownRisk(humanize.Join("A run may have been left half done when its console died.", run))
 		}
 	}
 	if !read {
 		return
 	}
 	if c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
-		p.AddUnknown("It is unknown " + galera.UnknownLineage + ".")
+		p.AddUnknownRisk("It is unknown " + galera.UnknownLineage + ".")
 	}
 	if a := c.lastAttempt(); a != nil && c.task == 0 && c.subject.row.starts() && !c.cures(a) {
-		p.AddUnknown("The cause of the last failed start of " + c.node.Name + " may remain. " + a.Cure())
+		p.AddUnknownRisk("The cause of the last failed start of " + c.node.Name + " may remain. " + a.Cure())
 	}
-	p.Unknowns = append(p.Unknowns, c.lockUnknowns()...)
+	p.AddUnknown(c.lockUnknowns()...)
 	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {
 		const text = "The server may reject its options, since only its option files were read."
-		p.Unknowns = append(p.Unknowns, humanize.Join(text, f.NotResolved))
+		p.AddUnknown(humanize.Join(text, f.NotResolved))
 	}
 }

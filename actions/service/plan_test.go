@@ -105,7 +105,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		for _, s := range p.Steps {
 			lines = append(lines, s.Text)
 		}
-		runs, effects := strings.Join(lines, "; "), strings.Join(p.Effects, "; ")
+		runs, effects := strings.Join(lines, "; "), strings.Join(p.Effects(), "; ")
 		word := map[actions.Level]string{actions.LevelYes: "db1", actions.LevelNode: "db1", actions.LevelCluster: "shop"}[c.level]
 		if p.Refusal() != "" || runs != c.runs || p.Level != c.level || p.Word != word || !contains(effects, c.effect) || p.Verify == "" {
 			t.Errorf("%s: refused %q, level %d, word %q\nruns %s\neffects %s", c.id, p.Refusal(), p.Level, p.Word, runs, effects)

@@ -236,8 +236,8 @@ func TestALostNodeIsDeclaredByTypingBeforeABootstrap(t *testing.T) {
 	}
 	m.declared = []string{"db3 is dead"}
 	p = m.plan(actions.Session{}, Bootstrap)
-	if p.Refusal() != "" || !contains(strings.Join(p.Effects, "; "), "only db3 has are lost") {
-		t.Errorf("%q %q", p.Refusal(), p.Effects)
+	if p.Refusal() != "" || !contains(strings.Join(p.Effects(), "; "), "only db3 has are lost") {
+		t.Errorf("%q %q", p.Refusal(), p.Effects())
 	}
 	// A node that answers is not dead, whatever was declared.
 	m.Nodes[2].Link = model.LinkUp

@@ -25,11 +25,11 @@ func TestEveryOperationThatCanHurtHasARisk(t *testing.T) {
 		}
 		p := m.plan(actions.Session{}, row.id)
 		actiontest.CheckRisks(t, p, !slices.Contains(harmless, row.id))
-		if row.does.Elects() && p.Risks[0] != effect.SplitBrain {
-			t.Errorf("%s: the first risk is %q, want the split brain", row.id, p.Risks[0])
+		if row.does.Elects() && p.Risks()[0] != effect.SplitBrain {
+			t.Errorf("%s: the first risk is %q, want the split brain", row.id, p.Risks()[0])
 		}
-		if (row.replaces || row.id == Start) && !strings.Contains(p.Risks[0], "all data is replaced") {
-			t.Errorf("%s: the first risk is %q, want the loss of the data", row.id, p.Risks[0])
+		if (row.replaces || row.id == Start) && !strings.Contains(p.Risks()[0], "all data is replaced") {
+			t.Errorf("%s: the first risk is %q, want the loss of the data", row.id, p.Risks()[0])
 		}
 	}
 }

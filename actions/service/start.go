@@ -80,8 +80,8 @@ var serviceRows = []*hostRow{
 		}},
 		describe: func(c *hostCase, p *actions.Plan) {
 			now := cmp.Or(c.reading().Installed.Text, "unknown")
-			say(p, "Another version of the server is installed. The current one is "+now+".")
-			p.AddUnknown("Some packages also start the server, without the checks of galeratop.")
+			p.AddEffect("Another version of the server is installed. The current one is " + now + ".")
+			p.AddUnknownRisk("Some packages also start the server, without the checks of galeratop.")
 		},
 		verify: "The installed version is read again.",
 	},
@@ -215,17 +215,17 @@ func describeJoin(c *hostCase, p *actions.Plan) {
 		}
 	}
 	if c.subject.row.recovers {
-		say(p, "The position of "+c.node.Name+" is recovered first. If it then needs an SST, it is not started.")
+		p.AddEffect("The position of " + c.node.Name + " is recovered first. If it then needs an SST, it is not started.")
 	} else {
 		if f.Kind == galera.ProspectUnknown || c.mayFallBack() {
 			p.AddRisk("If " + c.node.Name + " gets an SST, all data is replaced by a copy from a donor.")
 		}
-		say(p, c.joinText(f, "joins"))
+		p.AddEffect(c.joinText(f, "joins"))
 		if c.mayUndoData() {
 			c.describeLoss(p)
 		}
 	}
-	say(p, delayEffects(c)...)
+	p.AddEffect(delayEffects(c)...)
 	p.AddRisk(nodes.LinkRestartWarnings(c.Case)...)
 	if bySST {
 		c.describeDonor(p)
@@ -253,12 +253,12 @@ func (c *hostCase) describeDonor(p *actions.Plan) {
 	copied := " while " + cmp.Or(size, "the files") + " are copied by "
 	switch {
 	case c.subject.byBackup:
-		say(p, "Writes go on"+copied+BackupMethod+". The configured "+name+" would lock the only node that takes "+
+		p.AddEffect("Writes go on" + copied + BackupMethod + ". The configured " + name + " would lock the only node that takes " +
 			"writes. If the transfer fails, the unit is stopped.")
 	case method == "":
 		p.AddRisk("The SST method is unknown. With rsync, the donor takes no writes meanwhile.")
 	case !progress.LocksDonor(method):
-		say(p, "Writes go on"+copied+name+".")
+		p.AddEffect("Writes go on" + copied + name + ".")
 	case len(progress.Writers(c.Snapshot)) > 1:
 		p.AddRisk("The donor takes no writes" + copied + name + ".")
 	default:

@@ -31,7 +31,9 @@ type Move struct {
 	Sides     []Side           // of a split brain, the larger first
 	Means     string           // what that means
 	Will      []string         // what will happen
-	Lost      []string         // what is lost or at risk, in sentences that need no label; or only actions.NoLoss
+	Lost      []string         // what is lost or at risk, in sentences that need no label
+	// Lossless is set if the step is known to lose no data. Anything in Lost overrules it.
+	Lossless bool
 	// Failed says why the last try of this very step came to nothing. Even the smallest screen shows it.
 	Failed string
 	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means
@@ -185,3 +187,17 @@ type Order struct {
 
 // Blind is the situation in which too little is known. Its refusal may end with the next sample.
 const Blind = "blind"
+
+// NoLoss is what is said of a step that loses no data.
+const NoLoss = "No data is lost in this step."
+
+// LosesNothing reports whether the step is known to lose no data, and puts nothing else at risk.
+func (m *Move) LosesNothing() bool { return m.Lossless && len(m.Lost) == 0 }
+
+// Losses returns the sentences on what the step loses, be it nothing.
+func (m *Move) Losses() []string {
+	if m.LosesNothing() {
+		return []string{NoLoss}
+	}
+	return m.Lost
+}

@@ -191,7 +191,10 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 		i := slices.IndexFunc(t.targets, func(t settingTarget) bool { return t.node == n.ID })
 		t.targets[i].was, t.targets[i].to = a.Value, to
 		if settings.Equivalent(t.name, a.Value, to) {
-			p.Excluded = append(p.Excluded, actions.Exclusion{What: n.Name, Code: actions.CodeNothingToDo, Reason: "its " + t.name + " is " + displayValue(a.Value) + " already", Target: i})
+			p.Excluded = append(p.Excluded, actions.Exclusion{
+				What: n.Name, IsNode: true, Code: actions.CodeNothingToDo, Target: i,
+				Reason: t.name + " is " + displayValue(a.Value) + " already",
+			})
 			continue
 		}
 		p.Steps = append(p.Steps, actions.Step{
@@ -256,11 +259,11 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	c.addRisks(p, dangers)
 	c.addConnectionMemory(p)
 	if !strings.Contains(c.subject.name, ".") {
-		p.Unknowns = append(p.Unknowns,
+		p.AddUnknown(
 			"Open sessions may keep the old value, since many settings are copied into a session when it connects.")
 	}
-	p.Unknowns = append(p.Unknowns, "The server may round or limit the value. The result is read back and shown.")
-	p.Effects = append(p.Effects, "The value lasts until the next restart of "+actions.Names(c.nodes)+
+	p.AddUnknown("The server may round or limit the value. The result is read back and shown.")
+	p.AddEffect("The value lasts until the next restart of " + actions.Names(c.nodes) +
 		". The lines for the option files are shown afterwards.")
 	var persisted []string
 	for _, n := range c.nodes {
@@ -271,7 +274,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	if len(persisted) > 0 {
 		const text = "mysqld-auto.cnf of %s has a persisted value, which overrides the option files at the next " +
 			"start. Run RESET PERSIST %s or SET PERSIST there."
-		p.Effects = append(p.Effects, fmt.Sprintf(text, humanize.And(persisted), c.subject.name))
+		p.AddEffect(fmt.Sprintf(text, humanize.And(persisted), c.subject.name))
 	}
 	p.Undo = c.undoText(p.Steps)
 }
@@ -305,7 +308,7 @@ func (c *settingCase) addConnectionMemory(p *actions.Plan) {
 		if left := n.MemoryLeft(); left.Known {
 			room = "The host of " + n.Name + " has " + humanize.Bytes(left.V) + " left."
 		}
-		p.Effects = append(p.Effects, cost+" "+room)
+		p.AddEffect(cost + " " + room)
 	}
 }
 

@@ -201,7 +201,7 @@ func TestAWordThatNamesTheRiskOverridesADangerAndADifference(t *testing.T) {
 			t.Errorf("%s: asks for %q", c.name, asked)
 		}
 		p, err := actions.Declare(w.Snapshot, actions.Session{Cluster: "shop"}, p, c.words...)
-		if err != nil || p.Refusal() != "" || ran(p) != c.runs || !strings.Contains(strings.Join(p.Effects, "\n"), c.effect) {
+		if err != nil || p.Refusal() != "" || ran(p) != c.runs || !strings.Contains(strings.Join(p.Effects(), "\n"), c.effect) {
 			t.Errorf("%s: %v, %s", c.name, err, actiontest.PlanText(p))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -53,7 +54,7 @@ func placeOf(under console.Mode) string {
 
 // procedureStep is a proposal that is the next step of a procedure, whose screen stands around the box.
 type procedureStep interface {
-	Lost() []string
+	Move() *steps.Move
 	// Alternative returns the title of the step that can be taken instead, or "".
 	Alternative() string
 	ShowAlternative(*console.Console)

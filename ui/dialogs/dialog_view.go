@@ -114,18 +114,18 @@ func (m *DialogMode) form() form.Form {
 		return form.Form{}
 	}
 	if step, ok := m.Proposal.(procedureStep); ok {
-		return form.Of(m.Plan, step.Lost()...)
+		return form.OfStep(m.Plan, step.Move())
 	}
 	return form.Of(m.Plan)
 }
 
 func (m *DialogMode) risks(e *console.Env, width int) []string {
 	p := e.PlanPage(width, false)
-	for _, text := range m.form().Risks {
-		if text == actions.NoLoss {
-			p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, text)
+	for _, line := range m.form().Risks {
+		if line.Kind == form.NoLoss {
+			p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, line.Text)
 		} else {
-			p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, text)
+			p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, line.Text)
 		}
 	}
 	return p.Lines()

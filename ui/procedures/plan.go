@@ -61,7 +61,7 @@ func (p *stepProposal) About(e *console.Env) (lines []string) {
 	return lines
 }
 
-func (p *stepProposal) Lost() []string { return cmp.Or(p.owner.shown(), &steps.Move{}).Lost }
+func (p *stepProposal) Move() *steps.Move { return cmp.Or(p.owner.shown(), &steps.Move{}) }
 
 func (p *stepProposal) Alternative() string {
 	if m := p.owner.shown(); m != nil && m.Instead != nil {

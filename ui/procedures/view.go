@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -136,8 +135,8 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 }
 
 func lossLines(e *console.Env, p *console.Page, m *steps.Move) *console.Page {
-	if slices.Equal(m.Lost, []string{actions.NoLoss}) {
-		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, actions.NoLoss)
+	if m.LosesNothing() {
+		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, steps.NoLoss)
 	}
 	return p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, humanize.Join(losses(m)...))
 }

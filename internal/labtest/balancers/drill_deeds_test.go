@@ -202,7 +202,7 @@ func (r *round) act(id string, n *cluster.Node) bool {
 		r.note("REFUSED %s of %s: %s", id, n.Name, p.Refusal())
 		return false
 	}
-	r.heed(strings.Join(p.Effects, "\n"))
+	r.heed(strings.Join(p.Effects(), "\n"))
 	r.note("%s of %s begins", id, n.Name)
 	result, _ := c.RunPlan(p)
 	r.note("RAN %s of %s: %s: %s", id, n.Name, result.Stage, result.Text)

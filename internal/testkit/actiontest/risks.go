@@ -8,19 +8,13 @@ import (
 	"github.com/galeratop/galeratop/actions"
 )
 
-// CheckRisks requires that a plan has risks exactly if it can hurt, that each is also among its effects or unknowns,
-// and that its texts end as sentences do.
+// CheckRisks requires that a plan has risks exactly if it can hurt, and that its texts end as sentences do.
 func CheckRisks(t *testing.T, p *actions.Plan, hurts bool) {
 	t.Helper()
-	if hurts != (len(p.Risks) > 0) {
-		t.Errorf("%s has the risks %q, but whether it can hurt is %t", p.Action, p.Risks, hurts)
+	if hurts != (len(p.Risks()) > 0) {
+		t.Errorf("%s has the risks %q, but whether it can hurt is %t", p.Action, p.Risks(), hurts)
 	}
-	all := slices.Concat(p.Effects, p.Unknowns)
-	for _, risk := range p.Risks {
-		if !slices.Contains(all, risk) {
-			t.Errorf("%s: the risk %q is missing in the effects and unknowns", p.Action, risk)
-		}
-	}
+	all := slices.Concat(p.Effects(), p.Unknowns())
 	for _, text := range append(all, p.Verify, p.Undo, p.Route) {
 		if text != "" && (!strings.HasSuffix(text, ".") || strings.Count(text, ": ") > 1) {
 			t.Errorf("%s: %q needs a full stop, and at most one colon", p.Action, text)

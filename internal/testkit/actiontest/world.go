@@ -176,10 +176,10 @@ func PlanText(p *actions.Plan) string {
 	for _, e := range p.Excluded {
 		fmt.Fprintf(&b, "without %s: %s\n", e.What, e.Reason)
 	}
-	for _, e := range p.Effects {
+	for _, e := range p.Effects() {
 		fmt.Fprintf(&b, "effect: %s\n", e)
 	}
-	for _, u := range p.Unknowns {
+	for _, u := range p.Unknowns() {
 		fmt.Fprintf(&b, "unknown: %s\n", u)
 	}
 	return b.String()

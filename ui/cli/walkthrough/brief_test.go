@@ -16,11 +16,10 @@ func TestALongQuestionFitsTheScreenAndKeepsWhatIsRunAndLost(t *testing.T) {
 		Kind: steps.Act, Name: "situation", Title: "the step", Means: long, Lost: []string{"the loss"},
 		Failed: "the last failure",
 		Found:  slices.Repeat([]model.Evidence{{Node: "db1", Value: long}}, 5),
-		Plan: &actions.Plan{
-			Steps:   []actions.Step{{Name: "db1", Text: "the command"}},
-			Effects: []string{long, long, long}, Unknowns: []string{long},
-		},
+		Plan:   &actions.Plan{Steps: []actions.Step{{Name: "db1", Text: "the command"}}},
 	}
+	m.Plan.AddEffect(long, long, long)
+	m.Plan.AddUnknown(long)
 	text := new(brief).render(m)
 	for _, kept := range []string{m.Title, m.Lost[0], m.Failed, m.Plan.Steps[0].Text} {
 		if !strings.Contains(text, kept) || rowsOf(text) > screenRows {

@@ -72,7 +72,7 @@ func WriteJSON(to io.Writer, m *steps.Move) error {
 func jsonOf(m *steps.Move) *MoveJSON {
 	out := &MoveJSON{
 		Version: moveVersion, Situation: m.Situation, Name: m.Name, Kind: m.Kind, Title: m.Title, Node: m.Node, Found: m.Found,
-		Sides: m.Sides, Means: m.Means, Will: m.Will, Lost: m.Lost, Plan: planOf(m.Plan),
+		Sides: m.Sides, Means: m.Means, Will: m.Will, Lost: m.Losses(), Plan: planOf(m.Plan),
 	}
 	for _, c := range m.ByHand {
 		out.ByHand = append(out.ByHand, handJSON(c))
@@ -91,7 +91,7 @@ func planOf(p *actions.Plan) *planJSON {
 		return nil
 	}
 	out := &planJSON{
-		Action: p.Action, Title: p.Title, Level: int(p.Level), Word: p.Word, Effects: p.Effects, Unknowns: p.Unknowns,
+		Action: p.Action, Title: p.Title, Level: int(p.Level), Word: p.Word, Effects: p.Effects(), Unknowns: p.Unknowns(),
 		Verify: p.Verify, Undo: p.Undo, Refused: p.Refusal(),
 	}
 	out.Checks, out.Steps = p.JSON()

@@ -3,7 +3,6 @@ package walkthrough
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/form"
@@ -65,16 +64,12 @@ func (p *page) move(m *steps.Move) string {
 
 // step shows what a move loses and, if it has a plan, the form of that.
 func (p *page) step(m *steps.Move) {
-	f := form.Form{Risks: m.Lost}
+	f := form.Form{Risks: form.Losses(m)}
 	if m.Kind == steps.Act {
-		f = form.Of(m.Plan, m.Lost...)
+		f = form.OfStep(m.Plan, m)
 	}
-	for _, text := range f.Risks {
-		if slices.Contains(m.Lost, text) {
-			p.part("  LOST", text)
-		} else {
-			p.part("  RISK", text)
-		}
+	for _, line := range f.Risks {
+		p.part("  "+line.Label(), line.Text)
 	}
 	effects := 0
 	for _, line := range f.Summary {
