@@ -31,7 +31,7 @@ type bundleOptions struct {
 	plain             bool
 }
 
-func (a *app) bundle() *cobra.Command {
+func newBundleCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o bundleOptions
 	c := &cobra.Command{
@@ -42,8 +42,8 @@ func (a *app) bundle() *cobra.Command {
 			"galeratop bundle --recording shop.gtr --since 03:10 --until 04:00 shop-prod",
 		Args: cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		return a.runBundle(ctx, f, o)
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runBundle(ctx, std, res, sessions, f, o)
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringVarP(&o.output, "output", "o", "", "the new file (default: galeratop-CLUSTER-TIME.tar.gz)")
@@ -57,25 +57,28 @@ func (a *app) bundle() *cobra.Command {
 	return c
 }
 
-func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) error {
+func runBundle(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o bundleOptions,
+) error {
 	if o.until.text != "" && o.recording == "" {
 		return usage("--until or --to needs --recording: without one the bundle ends now")
 	}
-	t, err := a.target(ctx, f)
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return err
 	}
-	audit, err := a.state().auditPath()
+	audit, err := sessions.state().auditPath()
 	if err != nil {
 		return err
 	}
 	hosts := hostsOf(t)
 	s := bundle.Source{Cluster: t.Cluster, Hosts: &hosts, Audit: &actions.Audit{Path: audit, ReadOnly: true}, Plain: o.plain}
-	collect := a.bundleFromCluster
+	var end func()
 	if o.recording != "" {
-		collect = a.bundleFromRecording
+		end, err = bundleFromRecording(std, &o, &s)
+	} else {
+		end, err = bundleFromCluster(ctx, std, sessions, t, &o, &s)
 	}
-	end, err := collect(ctx, t, &o, &s)
 	if err != nil {
 		return err
 	}
@@ -85,15 +88,16 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime), made.To.Local().Format(time.TimeOnly), humanize.Count(made.Snapshots, "snapshot"))
+	_, err = fmt.Fprintf(std.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime),
+		made.To.Local().Format(time.TimeOnly), humanize.Count(made.Snapshots, "snapshot"))
 	for _, what := range made.Missing {
-		a.warn("missing: " + model.Printable(what, 500))
+		std.warn("missing: " + model.Printable(what, 500))
 	}
 	return err
 }
 
 // bundleFromRecording fills s from the file given with --recording.
-func (a *app) bundleFromRecording(_ context.Context, _ *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+func bundleFromRecording(std *streams, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	r, err := record.Open(o.recording)
 	if err != nil {
 		return nil, err
@@ -102,7 +106,7 @@ func (a *app) bundleFromRecording(_ context.Context, _ *config.Target, o *bundle
 	to := cmp.Or(o.until.In(time.Local, last), last)
 	from := o.since.In(time.Local, to)
 	s.Since = from
-	skipped := func(err error) { a.warn(o.recording + ": " + model.Printable(err.Error(), 500)) }
+	skipped := func(err error) { std.warn(o.recording + ": " + model.Printable(err.Error(), 500)) }
 	if r.Damage != nil {
 		skipped(r.Damage)
 	}
@@ -114,10 +118,12 @@ func (a *app) bundleFromRecording(_ context.Context, _ *config.Target, o *bundle
 const watchFor = 10 * time.Second
 
 // bundleFromCluster fills s from the configured recording, if any, followed by a few seconds of live snapshots.
-func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+func bundleFromCluster(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o *bundleOptions, s *bundle.Source,
+) (end func(), err error) {
 	now := time.Now()
 	from := o.since.In(time.Local, now)
-	col := a.session(t, hostsOf(t), readsAll).Collector
+	col := sessions.session(t, hostsOf(t), readsAll).Collector
 	col.Demand(model.SubjectVariables | model.SubjectSettings | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectReplication)
 	first, stop, err := start(ctx, col, t, true)
 	if err != nil {
@@ -126,7 +132,7 @@ func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundle
 	s.Cluster, s.Since = clusterName(t, first), from
 	past, notice := recordedSnapshots(t, from, now)
 	if notice != "" {
-		a.warn(notice)
+		std.warn(notice)
 	}
 	s.Past = func(yield func(*model.Snapshot) bool) {
 		if past != nil {
@@ -136,15 +142,17 @@ func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundle
 				}
 			}
 		}
-		a.sampleUntilSettled(ctx, col.Snapshots(), first)(yield)
+		sampleUntilSettled(ctx, std, col.Snapshots(), first)(yield)
 	}
 	return stop, nil
 }
 
 // sampleUntilSettled yields snapshots for watchFor, and longer while findings are still unconfirmed.
-func (a *app) sampleUntilSettled(ctx context.Context, feed <-chan *model.Snapshot, first *model.Snapshot) iter.Seq[*model.Snapshot] {
+func sampleUntilSettled(
+	ctx context.Context, std *streams, feed <-chan *model.Snapshot, first *model.Snapshot,
+) iter.Seq[*model.Snapshot] {
 	return func(yield func(*model.Snapshot) bool) {
-		line := a.progress()
+		line := std.progress()
 		defer line.clear()
 		look, event := new(collector.Settling), uint64(0)
 		for s := first; s != nil; {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -86,18 +87,18 @@ func (v verdict) withCaveat(s *model.Snapshot) string {
 	return v.text + "; " + caveats[0]
 }
 
-var checkFormats = map[string]func(*app, verdict, *model.Snapshot) error{
-	"text": func(a *app, v verdict, s *model.Snapshot) error {
-		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n%s", v.cluster, statusNames[v.code], v.withCaveat(s), loweredLines(s))
+var checkFormats = map[string]func(io.Writer, verdict, *model.Snapshot) error{
+	"text": func(out io.Writer, v verdict, s *model.Snapshot) error {
+		_, err := fmt.Fprintf(out, "%s: %s: %s\n%s", v.cluster, statusNames[v.code], v.withCaveat(s), loweredLines(s))
 		return err
 	},
-	"nagios": func(a *app, v verdict, s *model.Snapshot) error {
+	"nagios": func(out io.Writer, v verdict, s *model.Snapshot) error {
 		noBar := strings.NewReplacer("|", "/").Replace // a bar would start performance data
-		_, err := fmt.Fprintf(a.out, "GALERA %s - %s: %s |%s\n%s",
+		_, err := fmt.Fprintf(out, "GALERA %s - %s: %s |%s\n%s",
 			strings.ToUpper(statusNames[v.code]), v.cluster, noBar(v.withCaveat(s)), perfData(s), noBar(loweredLines(s)))
 		return err
 	},
-	"json": func(a *app, _ verdict, s *model.Snapshot) error { return json.NewEncoder(a.out).Encode(s) },
+	"json": func(out io.Writer, _ verdict, s *model.Snapshot) error { return json.NewEncoder(out).Encode(s) },
 }
 
 // loweredLines has a line for each finding that config.toml lowers or silences, to follow the verdict.
@@ -120,7 +121,7 @@ that is then run for each finding that appears or ends.
 fail, or else on all, and removes the plugin and its file. Nothing is replicated. The audit log records it. If a node
 cannot be traced, an ok becomes unknown.`
 
-func (a *app) check() *cobra.Command {
+func newCheckCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var watch, all, details, trace bool
 	var format string
@@ -132,19 +133,20 @@ func (a *app) check() *cobra.Command {
 		Example: "galeratop check --format nagios shop-prod\ngaleratop check --watch shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
 		if watch && all {
-			return a.noVerdict(format, usage("--watch is for one cluster: start one for each"))
+			return noVerdict(std, format, usage("--watch is for one cluster: start one for each"))
 		}
 		if watch && details {
-			return a.noVerdict(format, usage("--details is for one verdict: leave out --watch"))
+			return noVerdict(std, format, usage("--details is for one verdict: leave out --watch"))
 		}
 		if trace && (watch || all) {
-			return a.noVerdict(format, usage("--trace is for one verdict on one cluster: leave out --watch and --all"))
+			err := usage("--trace is for one verdict on one cluster: leave out --watch and --all")
+			return noVerdict(std, format, err)
 		}
 		if watch {
-			if err := a.runWatch(ctx, f, format); err != nil {
-				return a.noVerdict(format, err)
+			if err := runWatch(ctx, std, res, sessions, f, format); err != nil {
+				return noVerdict(std, format, err)
 			}
 			return nil
 		}
@@ -154,19 +156,21 @@ func (a *app) check() *cobra.Command {
 			defer stop()
 		}
 		if all {
-			return a.checkAll(ctx, c.Flags(), f, format, details)
+			return checkAll(ctx, std, res, c.Flags(), f, format, details)
 		}
-		v, err := a.runCheck(ctx, f, format, details, trace)
+		v, err := runCheck(ctx, std, res, sessions, f, format, details, trace)
 		switch {
 		case err != nil:
-			return a.noVerdict(format, cmp.Or(context.Cause(ctx), err))
+			return noVerdict(std, format, cmp.Or(context.Cause(ctx), err))
 		case v.code != exitOK:
 			return &exitError{v.code, errSilent}
 		}
 		return nil
 	})
 	// Parsing stops at a bad flag, which may stand before --format.
-	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return a.noVerdict(cmp.Or(formatIn(os.Args), format), err) })
+	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
+		return noVerdict(std, cmp.Or(formatIn(os.Args), format), err)
+	})
 	connectFlags(c.Flags(), &f)
 	formatFlag(c, &format, "text", "text", "json", "nagios")
 	c.Flags().BoolVar(&all, "all", false, "check all clusters of config.toml, or those named; exit with the worst")
@@ -178,70 +182,68 @@ func (a *app) check() *cobra.Command {
 	return c
 }
 
-func (a *app) runCheck(ctx context.Context, f config.Flags, format string, details, trace bool) (verdict, error) {
-	t, err := a.target(ctx, f)
+func runCheck(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, format string, details,
+	trace bool,
+) (verdict, error) {
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return verdict{}, err
 	}
 	if trace && t.ReadOnly {
 		return verdict{}, usage("--trace installs a plugin for some seconds, which read-only mode forbids")
 	}
-	s, untraced, err := a.settle(ctx, t, trace)
+	s, untraced, err := settle(ctx, std, sessions, t, trace)
 	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
-	defer a.warnOfUnmatched(t, s.Findings, func(id string) bool { return rule.ByID(id).Find != nil })
-	s = a.shownByCheck(s, t, format)
+	defer warnOfUnmatched(std, t, s.Findings, func(id string) bool { return rule.ByID(id).Find != nil })
+	s = shownByCheck(std, s, t, format)
 	v := verdictOf(s, t).withoutTrace(untraced)
-	if err := checkFormats[format](a, v, s); err != nil || !details {
+	if err := checkFormats[format](std.out, v, s); err != nil || !details {
 		return v, err
 	}
-	return v, writeDetails(a.out, format, "", t.Cluster, s)
+	return v, writeDetails(std.out, format, "", t.Cluster, s)
 }
 
 // warnOfUnmatched names the accepted subjects that may be mistyped, or no longer needed. They can be accounts.
-func (a *app) warnOfUnmatched(t *config.Target, findings []model.Finding, checked func(rule string) bool) {
+func warnOfUnmatched(std *streams, t *config.Target, findings []model.Finding, checked func(rule string) bool) {
 	if t.Privacy {
 		return
 	}
 	for _, line := range t.Limits.Unmatched(findings, checked) {
-		a.warn(line)
+		std.warn(line)
 	}
 }
 
-// settledSnapshot polls a cluster until its findings are confirmed.
-func (a *app) settledSnapshot(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
-	s, _, err := a.settle(ctx, t, false)
-	return s, err
-}
-
-func (a *app) settle(
-	ctx context.Context, t *config.Target, trace bool,
+// settle polls a cluster until its findings are confirmed.
+func settle(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, trace bool,
 ) (s *model.Snapshot, untraced []string, err error) {
 	t.Refresh = 500 * time.Millisecond
-	on := a.session(t, hostsOf(t), readsAll)
+	on := sessions.session(t, hostsOf(t), readsAll)
 	if err := on.start(ctx, true); err != nil {
 		return nil, nil, err
 	}
 	defer on.stop()
 	s = on.Worst(ctx, on.first)
 	if trace && ctx.Err() == nil {
-		untraced, err = a.traceErrors(ctx, on, on.Await(ctx))
+		untraced, err = traceErrors(ctx, std, sessions.state(), on, on.Await(ctx))
 		if err != nil {
 			return nil, nil, err
 		}
 		s = settleAnew(ctx, on.Collector, s)
 	}
-	return diagnosis.Acknowledged(s, a.state().acks().Of(s)), untraced, nil
+	return diagnosis.Acknowledged(s, sessions.state().acks().Of(s)), untraced, nil
 }
 
 // errSilent accompanies an exit code when there is nothing more to print.
 var errSilent = errors.New("")
 
 // shownByCheck masks the values in text that goes to no terminal: Nagios and cron send it on.
-func (a *app) shownByCheck(s *model.Snapshot, t *config.Target, format string) *model.Snapshot {
+func shownByCheck(std *streams, s *model.Snapshot, t *config.Target, format string) *model.Snapshot {
 	s = redactorFor(t)(s)
-	if format == "json" || terminalOf(a.out) != nil {
+	if format == "json" || terminalOf(std.out) != nil {
 		return s
 	}
 	return privacy.NewValueRedactor().Snapshot(s)

@@ -54,8 +54,8 @@ func TestOnlyASourceThatHangsEndsTheOK(t *testing.T) {
 			{Rule: "source-unreached", About: sim.Addresses()[0], Level: model.LevelNotice, Kind: model.KindStanding},
 		}}
 		flags := config.Flags{ConfigFile: program.File(t, "config.toml", ""), NoDefaults: true, Args: sim.Addresses()}
-		for name, a := range map[string]*app{"hangs": {dial: mute}, "denies": {dial: sim.Dial}, "refuses": {dial: refuse}} {
-			target, err := a.target(t.Context(), flags)
+		for name, dial := range map[string]dialFunc{"hangs": mute, "denies": sim.Dial, "refuses": refuse} {
+			target, err := New(Setup{Dial: dial}).res.target(t.Context(), flags)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -18,19 +18,21 @@ import (
 
 // traceErrors traces the nodes on which statements fail or, as the counters miss many errors, else all that answer. It
 // returns the names of those that it could not trace, and says why on the standard error.
-func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (missed []string, err error) {
+func traceErrors(
+	ctx context.Context, std *streams, state stateDir, on *session, s *model.Snapshot,
+) (missed []string, err error) {
 	hosts, traced := &on.hosts, nodesToTrace(s)
 	if byHand := model.NodesWhere(traced, canInstall); len(byHand) > 0 && !hosts.Known() {
 		for _, n := range byHand {
 			missed = append(missed, n.Name)
 		}
-		a.warn("a trace reads a file on the host, so add --ssh. Or " + dialect.TraceByHand(byHand...))
+		std.warn("a trace reads a file on the host, so add --ssh. Or " + dialect.TraceByHand(byHand...))
 		traced = slices.DeleteFunc(traced, canInstall)
 	}
 	if len(traced) == 0 {
 		return missed, nil
 	}
-	audit, err := a.auditOf(on.target)
+	audit, err := state.auditOf(on.target)
 	if err != nil {
 		return nil, err
 	}
@@ -47,14 +49,14 @@ func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (
 	var quiet []string
 	for i, n := range traced {
 		if failures[i] != nil {
-			a.warn("no trace of " + n.Name + ": " + failures[i].Error())
+			std.warn("no trace of " + n.Name + ": " + failures[i].Error())
 			missed = append(missed, n.Name)
 		} else if hosts.Traces.Of(n.ID, time.Now()).Total() == 0 {
 			quiet = append(quiet, n.Name)
 		}
 	}
 	if len(quiet) > 0 && len(quiet) == len(traced) {
-		a.warn("the trace saw no error on " + humanize.And(quiet) + "; " + dialect.TraceBlind)
+		std.warn("the trace saw no error on " + humanize.And(quiet) + "; " + dialect.TraceBlind)
 	}
 	return missed, nil
 }

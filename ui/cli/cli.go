@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/signal"
 	"strings"
@@ -41,140 +40,157 @@ func Main() int {
 		return exitOK
 	}
 	args := takeArgs(os.Args)
-	std, code := streams{os.Stdin, os.Stdout, os.Stderr}, make(chan int, 1)
-	command := func(ctx context.Context) { code <- run(ctx, args, std) }
+	setup, code := Setup{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}, make(chan int, 1)
+	command := func(ctx context.Context) { code <- New(setup).Run(ctx, args) }
 	if err := safe.Supervise(context.Background(), closeLimit+5*time.Second, command); err != nil {
-		return (&app{streams: std, err: err}).printError()
+		return (&streams{err: os.Stderr}).printError(err)
 	}
 	return <-code
 }
 
-// streams are stdin, stdout and stderr; tests replace them.
+// streams are the standard streams of a run, which may be a terminal.
 type streams struct {
-	in  io.Reader
-	out io.Writer
-	err io.Writer
+	in        io.Reader
+	out, err  io.Writer
+	signals   chan os.Signal // set by pastInterrupt, or by a test
+	lastSteps []func()       // run after the last line was printed
 }
 
-// app is one run of the command line.
-type app struct {
-	streams
-	err     error
-	dial    func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
-	signals chan os.Signal                                                       // likewise
-
-	// settings returns the command's target once that is resolved, and until then the global settings.
-	settings func() (*config.Target, error)
-
-	inFleet  bool                 // it serves one cluster of several
-	apart    *splitbrain.Store    // of a dry run; nil for that of the state directory
-	onMember func(address string) // set in a fleet; see collector.Options
-	cleanups []func()             // run when the command has finished
-	// lastSteps run after the last line was printed.
-	lastSteps []func()
-
-	environment *config.Env // nil for that of the process
-	opening     sync.Once
-	opened      stateDir
+// Setup is what a run has as its terminal, network and environment.
+type Setup struct {
+	In       io.Reader
+	Out, Err io.Writer
+	Dial     dialFunc    // nil for the network
+	Env      *config.Env // nil for that of the process
 }
 
-func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }
+// App is one run of the command line. It only holds the parts, of which each command is given those that it needs.
+type App struct {
+	std      *streams
+	res      *resolver
+	sessions sessionBuilder
+}
 
-func (a *app) run(ctx context.Context, args []string) int {
+// New returns a run. It opens nothing yet.
+func New(s Setup) *App {
+	if s.Env == nil {
+		s.Env = new(config.OSEnv())
+	}
+	std, state := &streams{in: s.In, out: s.Out, err: s.Err}, func() stateDir { return openState(*s.Env) }
+	return &App{std, &resolver{std: std, env: *s.Env, dial: s.Dial}, sessionBuilder{state: sync.OnceValue(state)}}
+}
+
+// Run runs a command line, closes what that has opened, and returns the exit code.
+func (a *App) Run(ctx context.Context, args []string) int {
 	defer func() {
-		for _, step := range a.lastSteps {
+		for _, step := range a.std.lastSteps {
 			step()
 		}
 	}()
-	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
+	root := newRootCommand(a.std, a.res, a.sessions) //nolint:contextcheck // a command gets its context later
 	args = splitSSHFlag(expandPasswordFlag(args))
-	a.yieldToCluster(root, args) //nolint:contextcheck // likewise
+	yieldToCluster(a.res.env, root, args) //nolint:contextcheck // likewise
 	root.SetArgs(args)
-	root.SetIn(a.in)
-	root.SetOut(a.out)
-	root.SetErr(a.streams.err)
+	root.SetIn(a.std.in)
+	root.SetOut(a.std.out)
+	root.SetErr(a.std.err)
+
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	var err error
 	bug := safe.Try("the command", func() { err = root.ExecuteContext(ctx) })
-	a.err = cmp.Or(bug, a.err)
 	stop()
-	a.close()
-	// Only command line syntax errors arrive here. A command's own error is stored in the app.
-	if err != nil {
-		a.err = err
-		if _, ok := errors.AsType[*exitError](err); !ok {
-			a.err = &exitError{exitUsage, err}
-		}
+	a.Close()
+	if own, ok := errors.AsType[commandError](err); ok {
+		err = own.error
+	} else if _, hasCode := errors.AsType[*exitError](err); err != nil && !hasCode {
+		err = &exitError{exitUsage, err}
 	}
-	a.warnOfRepairs()
-	a.warnOfPartings(a.state().partings)
+	err = cmp.Or(bug, err)
+	a.std.warnOfRepairs()
+	warnOfPartings(a.std, a.sessions.state().partings)
 	if where, diverted := statefile.Diverted(); diverted {
-		a.warn(where)
+		a.std.warn(where)
 	}
-	if bug, is := errors.AsType[*safe.Panic](context.Cause(ctx)); is && errors.Is(a.err, bug) {
+	if bug, is := errors.AsType[*safe.Panic](context.Cause(ctx)); is && errors.Is(err, bug) {
 		return bug.ExitCode() // Main prints it
 	}
-	if a.err == nil {
+	if err == nil {
 		return exitOK
 	}
-	return a.printError()
+	return a.std.printError(err)
+}
+
+// Close ends the tunnels, forwards and logins that lead to the targets, and stops catching signals.
+func (a *App) Close() {
+	for _, cleanup := range a.res.cleanups {
+		cleanup()
+	}
+	signal.Stop(a.std.signals)
 }
 
 // warnOfPartings tells if the record of diverged data could not be written or read during this run.
-func (a *app) warnOfPartings(store *splitbrain.Store) {
+func warnOfPartings(std *streams, store *splitbrain.Store) {
 	if err := store.Unsaved(); err != nil {
-		a.warn("what was seen of diverged data is not stored, so later runs will not know it: " + model.Printable(err.Error(), 300))
+		std.warn("what was seen of diverged data is not stored, so later runs will not know it: " +
+			model.Printable(err.Error(), 300))
 	} else if err := store.Trouble(); err != nil {
-		a.warn("earlier split brains are unknown to this run: " + model.Printable(err.Error(), 300))
+		std.warn("earlier split brains are unknown to this run: " + model.Printable(err.Error(), 300))
 	}
 }
 
 // printError prints the error as one line and returns its exit code.
-func (a *app) printError() int {
+func (std *streams) printError(err error) int {
 	code := exitFailed
 	if e, ok := errors.AsType[interface {
 		error
 		ExitCode() int
-	}](a.err); ok {
+	}](err); ok {
 		code = e.ExitCode()
 	}
-	if text := a.err.Error(); text != "" {
+	if text := err.Error(); text != "" {
 		line := model.Printable(strings.ReplaceAll(text, "\n", "; "), 2000)
-		a.warn(line)
+		std.warn(line)
 	}
 	return code
 }
 
-// command adapts do to cobra and stores its error for printError.
-func (a *app) command(do func(ctx context.Context, args []string) error) func(*cobra.Command, []string) error {
+// commandError sets a command's own error apart from those of the syntax, which cobra returns in the same way.
+type commandError struct{ error }
+
+type runFunc = func(*cobra.Command, []string) error
+
+// command adapts do to cobra.
+func command(do func(ctx context.Context, args []string) error) runFunc {
 	return func(c *cobra.Command, args []string) error {
-		a.err = do(c.Context(), args)
+		if err := do(c.Context(), args); err != nil {
+			return commandError{err}
+		}
 		return nil
 	}
 }
 
 // clusterCommand is like command, for arguments that are hosts, a cluster name or files. It completes f first.
-func (a *app) clusterCommand(f *config.Flags, do func(context.Context) error) func(*cobra.Command, []string) error {
+func (res *resolver) clusterCommand(f *config.Flags, do func(context.Context) error) runFunc {
 	return func(c *cobra.Command, args []string) error {
 		finishFlags(c.Flags(), f, args)
 		// Not read ahead: an option file may be a pipe, which a target could not read again.
-		a.settings = func() (*config.Target, error) { return config.ResolveGlobal(*f, a.env()) }
-		a.err = do(c.Context())
-		return nil
+		res.settings = func() (*config.Target, error) { return config.ResolveGlobal(*f, res.env) }
+		return command(func(ctx context.Context, _ []string) error { return do(ctx) })(c, args)
 	}
 }
 
 // private reports whether privacy is on. Ask after the source is open, since a cluster has a setting of its own.
-func (a *app) private() bool {
-	t, err := a.settings()
+func (res *resolver) private() bool {
+	t, err := res.settings()
 	if err != nil {
-		a.warn("warning: privacy is on, because the settings cannot be read: " + model.Printable(err.Error(), 500))
+		res.std.warn("warning: privacy is on, because the settings cannot be read: " +
+			model.Printable(err.Error(), 500))
 	}
 	return t.Privacy
 }
 
 // warn prints a line to stderr.
-func (a *app) warn(text string) { _, _ = fmt.Fprintln(a.streams.err, "galeratop: "+text) }
+func (std *streams) warn(text string) { _, _ = fmt.Fprintln(std.err, "galeratop: "+text) }
 
 // exitError is an error with an exit code.
 type exitError struct {
@@ -197,10 +213,4 @@ func usage(format string, args ...any) error {
 
 func noAnswer(format string, args ...any) error {
 	return &exitError{exitNoAnswer, fmt.Errorf(format, args...)}
-}
-
-func (a *app) close() {
-	for _, cleanup := range a.cleanups {
-		cleanup()
-	}
 }

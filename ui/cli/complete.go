@@ -13,9 +13,9 @@ import (
 )
 
 // addCompletions teaches the shell the cluster names and flag values of a command and of those below it.
-func (a *app) addCompletions(c *cobra.Command) {
+func addCompletions(env config.Env, c *cobra.Command) {
 	if strings.Contains(c.Use, "CLUSTER") {
-		c.ValidArgsFunction = a.completeCluster
+		c.ValidArgsFunction = completeCluster(env)
 	}
 	for flag, complete := range map[string]cobra.CompletionFunc{
 		"format": completeFormat, "scenario": completeScenario, "theme": completeTheme,
@@ -25,23 +25,25 @@ func (a *app) addCompletions(c *cobra.Command) {
 		}
 	}
 	for _, below := range c.Commands() {
-		a.addCompletions(below)
+		addCompletions(env, below)
 	}
 }
 
 // completeCluster offers the configured clusters. It connects to nothing and runs no password_command.
-func (a *app) completeCluster(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
-	file, _ := c.Flags().GetString("config")
-	var names []string
-	if r, err := config.Check(a.env(), file); err == nil && len(args) == 0 {
-		for _, cluster := range r.Clusters {
-			names = append(names, cluster.Name)
+func completeCluster(env config.Env) cobra.CompletionFunc {
+	return func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+		file, _ := c.Flags().GetString("config")
+		var names []string
+		if r, err := config.Check(env, file); err == nil && len(args) == 0 {
+			for _, cluster := range r.Clusters {
+				names = append(names, cluster.Name)
+			}
 		}
+		if strings.Contains(c.Use, "FILE...") {
+			return startingWith(typed, names), cobra.ShellCompDirectiveDefault
+		}
+		return startingWith(typed, names), cobra.ShellCompDirectiveNoFileComp
 	}
-	if strings.Contains(c.Use, "FILE...") {
-		return startingWith(typed, names), cobra.ShellCompDirectiveDefault
-	}
-	return startingWith(typed, names), cobra.ShellCompDirectiveNoFileComp
 }
 
 func completeFormat(c *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
-// config writes, finds and validates the configuration file.
-func (a *app) config() *cobra.Command {
+// newConfigCommand writes, finds and validates the configuration file.
+func newConfigCommand(std *streams, env config.Env) *cobra.Command {
 	var file string
 	c := &cobra.Command{Use: "config", Short: "Write, find or validate the configuration file"}
 	c.PersistentFlags().StringVar(&file, "config", "", "configuration file instead of the usual one")
@@ -19,41 +19,41 @@ func (a *app) config() *cobra.Command {
 		if file != "" {
 			return file
 		}
-		return config.Path(a.env())
+		return config.Path(env)
 	}
 	c.AddCommand(
 		&cobra.Command{
 			Use: "init", Short: "Write a commented configuration file; never overwrites one", Args: cobra.NoArgs,
-			RunE: a.command(func(context.Context, []string) error {
+			RunE: command(func(context.Context, []string) error {
 				if err := config.WriteSample(path()); err != nil {
 					return err
 				}
-				_, err := fmt.Fprintln(a.out, "wrote", path())
+				_, err := fmt.Fprintln(std.out, "wrote", path())
 				return err
 			}),
 		},
 		&cobra.Command{
 			Use: "path", Short: "Print the path of the configuration file", Args: cobra.NoArgs,
-			RunE: a.command(func(context.Context, []string) error {
-				_, err := fmt.Fprintln(a.out, path())
+			RunE: command(func(context.Context, []string) error {
+				_, err := fmt.Fprintln(std.out, path())
 				return err
 			}),
 		},
 		&cobra.Command{
 			Use: "check", Short: "Validate the configuration file without connecting", Args: cobra.NoArgs,
-			RunE: a.command(func(context.Context, []string) error { return a.checkConfig(file) }),
+			RunE: command(func(context.Context, []string) error { return checkConfig(std, env, file) }),
 		},
 	)
 	return c
 }
 
-func (a *app) checkConfig(file string) error {
-	r, err := config.Check(a.env(), file)
+func checkConfig(std *streams, env config.Env, file string) error {
+	r, err := config.Check(env, file)
 	if err != nil {
 		return err
 	}
 	if !r.Exists {
-		_, err := fmt.Fprintf(a.out, "%s does not exist; galeratop config init creates it\n", r.Path)
+		_, err := fmt.Fprintf(std.out, "%s does not exist; galeratop config init creates it\n", r.Path)
 		return err
 	}
 	bad := 0
@@ -63,20 +63,21 @@ func (a *app) checkConfig(file string) error {
 			text = "error: " + c.Err.Error()
 			bad++
 		}
-		_, _ = fmt.Fprintf(a.out, "%s: %s\n", c.Name, text)
+		_, _ = fmt.Fprintf(std.out, "%s: %s\n", c.Name, text)
 		if c.Target != nil {
-			printHostCommands(a.out, c.Target)
+			printHostCommands(std.out, c.Target)
 			for _, b := range c.Target.Balancers {
-				_, _ = fmt.Fprintf(a.out, "%s: balancer %s: %s at %s\n", c.Name, b.Name, b.Kind.Name(), model.Printable(b.Place(), 300))
+				_, _ = fmt.Fprintf(std.out, "%s: balancer %s: %s at %s\n",
+					c.Name, b.Name, b.Kind.Name(), model.Printable(b.Place(), 300))
 			}
 		}
 		for _, w := range c.Warnings {
-			_, _ = fmt.Fprintf(a.out, "%s: warning: %s\n", c.Name, w)
+			_, _ = fmt.Fprintf(std.out, "%s: warning: %s\n", c.Name, w)
 		}
 	}
 	if bad > 0 {
 		return usage("%s: %d of %d clusters cannot be used", r.Path, bad, len(r.Clusters))
 	}
-	_, err = fmt.Fprintf(a.out, "%s: ok\n", r.Path)
+	_, err = fmt.Fprintf(std.out, "%s: ok\n", r.Path)
 	return err
 }

@@ -69,15 +69,15 @@ func (s *session) consoleSetup(
 	}
 }
 
-func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) error {
+func runConsole(ctx context.Context, std *streams, feed console.Feed, s consoleSetup) error {
 	opt := console.Options{
 		Acks:    s.acks(),
 		Section: s.section,
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
-		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics,
+		Input: std.in, Output: std.out, PastMetrics: s.pastMetrics,
 	}
-	opt.ASCII = opt.ASCII || (a.out == os.Stdout && tty.OnlyASCII(ctx))
+	opt.ASCII = opt.ASCII || (std.out == os.Stdout && tty.OnlyASCII(ctx))
 	if v := s.visit; v != nil {
 		opt.Fleet, opt.SwitchTo = s.fleet, v.SwitchTo
 		opt.Privacy, opt.OnPrivacy = opt.Privacy || v.Privacy.Load(), v.Privacy.Store
@@ -105,14 +105,14 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 	}
 	err := ui.Run(ctx, feed, opt)
 	if err != nil && errors.Is(err, context.Cause(ctx)) { // of two errors, that one would only hide what is left to do
-		return cmp.Or(a.closeConsole(ctx, &opt, feed), err)
+		return cmp.Or(closeConsole(ctx, std, &opt, feed), err)
 	}
-	return errors.Join(err, a.closeConsole(ctx, &opt, feed))
+	return errors.Join(err, closeConsole(ctx, std, &opt, feed))
 }
 
 // closeConsole returns an error that says what is left, if the console was closed in the middle of an action or of its
 // own restart.
-func (a *app) closeConsole(ctx context.Context, opt *console.Options, feed console.Feed) error {
+func closeConsole(ctx context.Context, std *streams, opt *console.Options, feed console.Feed) error {
 	guide, acts := opt.Rolling.(*rolling.Assistant)
 	if !acts {
 		return nil
@@ -133,9 +133,9 @@ func (a *app) closeConsole(ctx context.Context, opt *console.Options, feed conso
 			}
 		}
 	})
-	left := a.closeRunner(ctx, opt.Runner)
+	left := closeRunner(ctx, std, opt.Runner)
 	if left != nil {
-		a.warn(model.PrintableLines(left.Error(), 4000))
+		std.warn(model.PrintableLines(left.Error(), 4000))
 		left = errSilent
 	}
 	return cmp.Or(guide.Close(ctx), left)
@@ -214,8 +214,8 @@ func demoAudit(dir string) *actions.Audit {
 }
 
 // needTerminal returns an error unless the terminal can show the console.
-func (a *app) needTerminal() error {
-	if err := tty.Unfit(a.onTerminal()); err != nil {
+func (std *streams) needTerminal() error {
+	if err := tty.Unfit(std.onTerminal()); err != nil {
 		return usage("%w", err)
 	}
 	return nil

@@ -25,11 +25,12 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := consoleSetup{
-		state:   new(app).state(),
+		state:   openState(config.OSEnv()),
 		cluster: "shop", production: true, hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}
-	on := new(app).session(&config.Target{Cluster: "shop", Production: true, Seeds: []string{"db1"}}, s.hosts, readsAll)
+	target := &config.Target{Cluster: "shop", Production: true, Seeds: []string{"db1"}}
+	on := New(Setup{}).sessions.session(target, s.hosts, readsAll)
 	on.first, s.runner = &model.Snapshot{}, on.runner
 	opened := func(s *consoleSetup) (*recovery.Assistant, *actions.Audit) {
 		t.Helper()

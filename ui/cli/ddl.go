@@ -45,7 +45,7 @@ type ddlOptions struct {
 var ddlCodes = map[ddlimpact.Verdict]int{ddlimpact.Harmless: exitOK, ddlimpact.Stalls: 1, ddlimpact.Dangerous: 2, ddlimpact.Unknown: exitUnknown}
 
 // ddlCommand is the part of ddl that only judges.
-func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
+func ddlCommand(std *streams, res *resolver, sessions sessionBuilder, o *ddlOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "ddl [flags] [HOST[:PORT]... | CLUSTER]",
 		Short: "Check a schema change, or add an index node by node",
@@ -54,11 +54,11 @@ func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
 			"galeratop ddl -D shop --file migration.sql --format md shop-prod",
 		Args: cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&o.flags, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&o.flags, func(ctx context.Context) error {
 		o.target = targetArguments(c.Flags())
-		report, err := a.judgeDDL(ctx, o)
+		report, err := judgeDDL(ctx, std, res, sessions, o)
 		if err == nil {
-			err = a.printDDL(report, o.format)
+			err = printDDL(std, report, o.format)
 		}
 		switch {
 		case err != nil:
@@ -110,19 +110,21 @@ func targetArguments(fs *pflag.FlagSet) []string {
 	return args
 }
 
-func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*ddlimpact.Report, error) {
+func judgeDDL(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, o *ddlOptions,
+) (*ddlimpact.Report, error) {
 	if o.maxStall <= 0 {
 		return nil, errors.New("--max-stall must be more than 0")
 	}
-	statements, err := a.readStatements(o)
+	statements, err := readStatements(std, o)
 	if err != nil {
 		return nil, err
 	}
-	t, err := a.target(ctx, o.flags)
+	t, err := res.target(ctx, o.flags)
 	if err != nil {
 		return nil, err
 	}
-	col := a.session(t, hostsOf(t), readsLogs).Collector
+	col := sessions.session(t, hostsOf(t), readsLogs).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
@@ -139,8 +141,8 @@ func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*ddlimpact.Report, e
 	})
 }
 
-func (a *app) readStatements(o *ddlOptions) ([]script.Statement, error) {
-	in := a.in
+func readStatements(std *streams, o *ddlOptions) ([]script.Statement, error) {
+	in := std.in
 	switch {
 	case (len(o.execute) == 0) == (o.file == ""):
 		return nil, errors.New("give either -e STATEMENT or --file FILE; --file - reads standard input")
@@ -161,14 +163,14 @@ func (a *app) readStatements(o *ddlOptions) ([]script.Statement, error) {
 	return statements, nil
 }
 
-func (a *app) printDDL(report *ddlimpact.Report, format string) error {
+func printDDL(std *streams, report *ddlimpact.Report, format string) error {
 	write := (*ddlimpact.Report).Text
 	switch format {
 	case "json":
-		return json.NewEncoder(a.out).Encode(report)
+		return json.NewEncoder(std.out).Encode(report)
 	case "md":
 		write = (*ddlimpact.Report).Markdown
 	}
-	_, err := io.WriteString(a.out, write(report))
+	_, err := io.WriteString(std.out, write(report))
 	return err
 }

@@ -35,14 +35,14 @@ type runOptions struct {
 	judging           ddlimpact.Options
 }
 
-func (a *app) ddl() *cobra.Command {
+func newDDLCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var d ddlOptions
 	var o runOptions
-	c := a.ddlCommand(&d)
+	c := ddlCommand(std, res, sessions, &d)
 	c.Long += ddlRunHelp
-	judge, change := c.RunE, a.clusterCommand(&d.flags, func(ctx context.Context) error {
+	judge, change := c.RunE, res.clusterCommand(&d.flags, func(ctx context.Context) error {
 		o.judging = ddlimpact.Options{Schema: d.database, MaxStall: d.maxStall, Target: targetArguments(c.Flags())}
-		return a.runDDL(ctx, &d, o)
+		return runDDL(ctx, std, res, sessions, &d, o)
 	})
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if o.run || o.resume || o.undo {
@@ -59,12 +59,14 @@ func (a *app) ddl() *cobra.Command {
 	return c
 }
 
-func (a *app) runDDL(ctx context.Context, d *ddlOptions, o runOptions) error {
+func runDDL(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, d *ddlOptions, o runOptions,
+) error {
 	switch {
-	case !a.onTerminal() || d.file == "-" || d.format != "text":
+	case !std.onTerminal() || d.file == "-" || d.format != "text":
 		return usage("a change asks for the cluster's name: it needs a terminal, and takes neither --file - nor --format")
 	case o.run:
-		all, err := a.readStatements(d)
+		all, err := readStatements(std, d)
 		if err != nil {
 			return usage("%v", err)
 		}
@@ -75,18 +77,20 @@ func (a *app) runDDL(ctx context.Context, d *ddlOptions, o runOptions) error {
 	case len(d.execute) > 0 || d.file != "":
 		return usage("--resume and --undo take no statement: they are about the change that is unfinished")
 	}
-	t, audit, err := a.procedureTarget(ctx, d.flags)
+	t, audit, err := procedureTarget(ctx, res, sessions.state(), d.flags)
 	if err != nil {
 		return err
 	}
-	return a.alterTarget(ctx, t, o, audit)
+	return alterTarget(ctx, std, sessions, t, o, audit)
 }
 
 // alterTarget guides the operator through a schema change. Without a statement, that is the unfinished one.
-func (a *app) alterTarget(ctx context.Context, t *config.Target, o runOptions, audit *actions.Audit) error {
+func alterTarget(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o runOptions, audit *actions.Audit,
+) error {
 	hosts := hostsOf(t)
 	o.judging.Private = t.Privacy
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, true, alter.Demand)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, true, alter.Demand)
 	if err != nil {
 		return err
 	}

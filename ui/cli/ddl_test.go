@@ -47,7 +47,7 @@ func TestDDLRepeatsNoPasswordInItsAdvice(t *testing.T) {
 		"-u me --password=hunter2 -e x db1": {"--user=me", "db1", "-p"},
 		"mysql://me:hunter2@db1":            {"CLUSTER"},
 	} {
-		flags := new(app).ddl().Flags()
+		flags := newDDLCommand(nil, nil, sessionBuilder{}).Flags()
 		if err := flags.Parse(strings.Fields(line)); err != nil || !slices.Equal(targetArguments(flags), want) {
 			t.Errorf("%s: %q, %v", line, targetArguments(flags), err)
 		}

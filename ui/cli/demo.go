@@ -27,8 +27,8 @@ type demoFlags struct {
 	list, serve       bool
 }
 
-// demo runs the console on an in-process simulated cluster.
-func (a *app) demo() *cobra.Command {
+// newDemoCommand runs the console on an in-process simulated cluster.
+func newDemoCommand(std *streams, env config.Env, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	d := demoFlags{scenario: "calm", flavour: "mariadb", nodes: 3}
 	c := &cobra.Command{
@@ -36,7 +36,7 @@ func (a *app) demo() *cobra.Command {
 		Short: "Show the console on a simulated cluster; nothing to install",
 		Args:  cobra.NoArgs,
 	}
-	c.RunE = a.command(func(ctx context.Context, _ []string) error { return a.runDemo(ctx, d, f) })
+	c.RunE = command(func(ctx context.Context, _ []string) error { return runDemo(ctx, std, env, sessions, d, f) })
 	fs := c.Flags()
 	fs.SortFlags = false
 	fs.StringVar(&d.scenario, "scenario", d.scenario, "scenario to play; see --list")
@@ -49,19 +49,21 @@ func (a *app) demo() *cobra.Command {
 	return c
 }
 
-func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
+func runDemo(
+	ctx context.Context, std *streams, env config.Env, sessions sessionBuilder, d demoFlags, f config.Flags,
+) error {
 	if d.list {
-		return a.listScenarios()
+		return listScenarios(std)
 	}
 	if err := d.validate(); err != nil {
 		return err
 	}
 	if !d.serve {
-		if err := a.needTerminal(); err != nil {
+		if err := std.needTerminal(); err != nil {
 			return err
 		}
 	}
-	look, err := config.Resolve(ctx, displayFlagsOnly(f), a.env())
+	look, err := config.Resolve(ctx, displayFlagsOnly(f), env)
 	if err != nil {
 		return err
 	}
@@ -70,7 +72,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 		o.Balancing = demo.OneBalancer()
 	}
 	if d.scenario == fleetScenario {
-		return a.watchDemoFleet(ctx, o, look)
+		return watchDemoFleet(ctx, std, sessions, o, look)
 	}
 	sim, err := demo.Start(context.WithoutCancel(ctx), o) // like a real cluster, it outlives a signal
 	if err != nil {
@@ -78,14 +80,14 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	}
 	defer func() { _ = sim.Close() }()
 	if d.serve {
-		return a.serveDemo(ctx, sim)
+		return serveDemo(ctx, std, sim)
 	}
-	c, setup, stop, err := a.collectDemo(ctx, d.scenario, sim, look)
+	c, setup, stop, err := collectDemo(ctx, sessions, d.scenario, sim, look)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	return a.console(ctx, c, *setup)
+	return runConsole(ctx, std, c, *setup)
 }
 
 func scenarios() []demo.Scenario {
@@ -93,13 +95,13 @@ func scenarios() []demo.Scenario {
 }
 
 // listScenarios prints every scenario, with its recovery exercise if it has one.
-func (a *app) listScenarios() error {
+func listScenarios(std *streams) error {
 	for _, s := range scenarios() {
 		text := fmt.Sprintf("%-24s %s\n", s.Name, s.About)
 		if s.Practise != "" {
 			text += fmt.Sprintf("%-24s   practise: %s\n", "", s.Practise)
 		}
-		if _, err := io.WriteString(a.out, text); err != nil {
+		if _, err := io.WriteString(std.out, text); err != nil {
 			return err
 		}
 	}
@@ -138,8 +140,8 @@ func (d *demoFlags) validate() error {
 	return nil
 }
 
-func (a *app) collectDemo(
-	ctx context.Context, scenario string, sim *demo.Cluster, look *config.Target,
+func collectDemo(
+	ctx context.Context, sessions sessionBuilder, scenario string, sim *demo.Cluster, look *config.Target,
 ) (c *collector.Collector, setup *consoleSetup, stop func(), err error) {
 	o := collector.Options{
 		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Resolve: demo.NoSuchHost,
@@ -148,7 +150,7 @@ func (a *app) collectDemo(
 	if sim.InPods() {
 		o.Pods = sim.Pods
 	}
-	s := a.newSession(look, demoHosts(sim), o, readsAll)
+	s := sessions.newSession(look, demoHosts(sim), o, readsAll)
 	s.balancers = sim.Balancers
 	if err := s.start(ctx, true); err != nil {
 		return nil, nil, nil, err
@@ -159,8 +161,8 @@ func (a *app) collectDemo(
 	return s.Collector, setup, s.stop, nil
 }
 
-func (a *app) serveDemo(ctx context.Context, sim *demo.Cluster) error {
-	_, err := fmt.Fprintf(a.out, "MYSQL_PWD=%s galeratop -u %s %s\n", sim.Password(), sim.User(), sim.Addresses()[0])
+func serveDemo(ctx context.Context, std *streams, sim *demo.Cluster) error {
+	_, err := fmt.Fprintf(std.out, "MYSQL_PWD=%s galeratop -u %s %s\n", sim.Password(), sim.User(), sim.Addresses()[0])
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ var doctorFormats = map[string]func(io.Writer, examined) error{
 	"json": func(w io.Writer, e examined) error { return json.NewEncoder(w).Encode(e) },
 }
 
-func (a *app) doctor() *cobra.Command {
+func newDoctorCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var format, installOn string
 	c := &cobra.Command{
@@ -46,11 +46,11 @@ func (a *app) doctor() *cobra.Command {
 		Example: "galeratop doctor shop-prod\ngaleratop doctor -u galeratop -p db1.shop",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
 		if installOn != "" {
-			return a.printInstaller(ctx, f, installOn)
+			return printInstaller(ctx, std, res, sessions, f, installOn)
 		}
-		nodes, err := a.runDoctor(ctx, f, format)
+		nodes, err := runDoctor(ctx, std, res, sessions, f, format)
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
@@ -68,12 +68,14 @@ func (a *app) doctor() *cobra.Command {
 	return c
 }
 
-func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]doctor.Node, error) {
-	t, err := a.target(ctx, f)
+func runDoctor(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, format string,
+) ([]doctor.Node, error) {
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return nil, err
 	}
-	s := a.discover(ctx, t)
+	s := sessions.discover(ctx, t)
 	// A refused login is a result. A host that does not exist is a mistake, which may have a better explanation.
 	if s == nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !unresolved(n) }) {
 		if err := startupError(s, t, true); err != nil {
@@ -89,16 +91,18 @@ func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]d
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return result.all(), doctorFormats[format](a.out, result)
+	return result.all(), doctorFormats[format](std.out, result)
 }
 
 // printInstaller prints the script that gives galeratop's account its commands on a node's host.
-func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) error {
-	t, err := a.target(ctx, f)
+func printInstaller(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, name string,
+) error {
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return err
 	}
-	all := cmp.Or(a.discover(ctx, t), &model.Snapshot{}).Nodes
+	all := cmp.Or(sessions.discover(ctx, t), &model.Snapshot{}).Nodes
 	found := model.NodesWhere(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
 	if len(found) != 1 {
 		return usage("--sudoers %s: name one of the nodes: %s", name, humanize.Or(model.Names(all)))
@@ -108,12 +112,12 @@ func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) e
 	if err != nil {
 		return noAnswer("%s: %w", name, err)
 	}
-	_, err = io.WriteString(a.out, script)
+	_, err = io.WriteString(std.out, script)
 	return err
 }
 
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
-func (a *app) discover(ctx context.Context, t *config.Target) *model.Snapshot {
+func (a sessionBuilder) discover(ctx context.Context, t *config.Target) *model.Snapshot {
 	t.Refresh = 500 * time.Millisecond
 	col := a.session(t, hostsOf(t), readsAll).Collector
 	ctx, cancel := context.WithCancel(ctx)

@@ -21,8 +21,8 @@ nothing on the servers. Who confirmed this, and when, is written to the audit lo
 
 A node that was rebuilt by SST needs no confirmation: its error log shows the SST, or the age of its files does.`
 
-// equal records the operator's confirmation that all nodes have the same rows.
-func (a *app) equal() *cobra.Command {
+// newEqualCommand records the operator's confirmation that all nodes have the same rows.
+func newEqualCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	c := &cobra.Command{
 		Use:     "equal [flags] [HOST[:PORT]... | CLUSTER]",
@@ -31,22 +31,24 @@ func (a *app) equal() *cobra.Command {
 		Example: "galeratop equal shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		if !a.onTerminal() {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		if !std.onTerminal() {
 			return usage("equal asks for the cluster's name and needs a terminal")
 		}
-		t, audit, err := a.procedureTarget(ctx, f)
+		t, audit, err := procedureTarget(ctx, res, sessions.state(), f)
 		if err != nil {
 			return err
 		}
-		return a.equalTarget(ctx, t, audit)
+		return equalTarget(ctx, std, sessions, t, audit)
 	})
 	connectFlags(c.Flags(), &f)
 	return c
 }
 
-func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.Audit) error {
-	w, stop, err := a.startWalkthrough(ctx, t, hostsOf(t), audit, true, 0)
+func equalTarget(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, audit *actions.Audit,
+) error {
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hostsOf(t), audit, true, 0)
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ The plan is made in a transaction that is rolled back, by the explain account if
 index, explain reads up to about 10,000 rows or 32 MB of each table. It exits with 0 if there is a plan, and with 3 if
 there is none.`
 
-func (a *app) explain() *cobra.Command {
+func newExplainCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	q := indexadvice.Question{Typed: true}
 	var values []string
@@ -45,8 +45,8 @@ func (a *app) explain() *cobra.Command {
 		Example: "galeratop explain -D shop -e 'SELECT * FROM orders WHERE user = 7' shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		found, err := a.advise(ctx, f, q, values)
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		found, err := advise(ctx, res, sessions, f, q, values)
 		if err != nil {
 			return &exitError{exitUnknown, err}
 		}
@@ -56,9 +56,9 @@ func (a *app) explain() *cobra.Command {
 			out.Commands = append(out.Commands, model.Printable(host.Line(run), 0))
 		}
 		if format == "json" {
-			return json.NewEncoder(a.out).Encode(out)
+			return json.NewEncoder(std.out).Encode(out)
 		}
-		_, err = io.WriteString(a.out, out.text())
+		_, err = io.WriteString(std.out, out.text())
 		return err
 	})
 	c.SetFlagErrorFunc(unknownOnFlagError)
@@ -74,7 +74,10 @@ func (a *app) explain() *cobra.Command {
 }
 
 // advise asks the least busy node, and compares the others with it.
-func (a *app) advise(ctx context.Context, f config.Flags, q indexadvice.Question, values []string) (*indexadvice.Advice, error) {
+func advise(
+	ctx context.Context, res *resolver, sessions sessionBuilder, f config.Flags, q indexadvice.Question,
+	values []string,
+) (*indexadvice.Advice, error) {
 	if strings.TrimSpace(q.Process.Query) == "" {
 		return nil, usage("name the statement with -e")
 	}
@@ -84,12 +87,12 @@ func (a *app) advise(ctx context.Context, f config.Flags, q indexadvice.Question
 			return nil, fmt.Errorf("--value: %w", err)
 		}
 	}
-	t, err := a.target(ctx, f)
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return nil, err
 	}
 	t.Refresh = 200 * time.Millisecond // discovery takes a few ticks
-	col := a.session(t, hostsOf(t), readsAll).Collector
+	col := sessions.session(t, hostsOf(t), readsAll).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ import (
 const fleetHelp = `fleet lists the clusters of config.toml, the worst first. Enter opens a cluster's console, Esc leads back, and
 ":cluster NAME" switches to another. A cluster that asks for a password does so when you open it.`
 
-func (a *app) fleet() *cobra.Command {
+func newFleetCommand(std *streams, res *resolver) *cobra.Command {
 	var f config.Flags
 	c := &cobra.Command{
 		Use:     "fleet [flags] [CLUSTER...]",
@@ -28,11 +28,11 @@ func (a *app) fleet() *cobra.Command {
 		Example: "galeratop fleet\ngaleratop fleet shop-prod shop-staging",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		if !a.onTerminal() {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		if !std.onTerminal() {
 			return usage("fleet needs a terminal; without one use galeratop check --all")
 		}
-		all, err := a.fleetOf(ctx, c.Flags(), f)
+		all, err := fleetOf(ctx, res, c.Flags(), f)
 		if err != nil {
 			return err
 		}
@@ -41,8 +41,8 @@ func (a *app) fleet() *cobra.Command {
 			connect := func(ctx context.Context, prompt bool) (*fleet.Source, error) { return all.connect(ctx, name, prompt) }
 			clusters[i] = &fleet.Cluster{Name: name, Connect: connect}
 		}
-		look, _ := a.settings() // the rows say what is wrong with the file
-		return a.showFleet(ctx, clusters, look, "")
+		look, _ := res.settings() // the rows say what is wrong with the file
+		return showFleet(ctx, std, clusters, look, "")
 	})
 	c.Flags().StringVar(&f.ConfigFile, "config", "", "configuration file (default: see galeratop config path)")
 	c.Flags().BoolVar(&f.NoDefaults, "no-defaults", false, "read no option files")
@@ -50,33 +50,33 @@ func (a *app) fleet() *cobra.Command {
 	return c
 }
 
-func (a *app) showFleet(ctx context.Context, clusters []*fleet.Cluster, look *config.Target, demo string) error {
-	if err := a.needTerminal(); err != nil {
+func showFleet(ctx context.Context, std *streams, clusters []*fleet.Cluster, look *config.Target, demo string) error {
+	if err := std.needTerminal(); err != nil {
 		return err
 	}
 	return fleet.Run(ctx, clusters, console.Options{
-		Input: a.in, Output: a.out, Theme: look.Theme, NoColor: look.NoColor, Bell: look.Bell, Demo: demo,
-		ASCII: look.ASCII || (a.out == os.Stdout && tty.OnlyASCII(ctx)),
+		Input: std.in, Output: std.out, Theme: look.Theme, NoColor: look.NoColor, Bell: look.Bell, Demo: demo,
+		ASCII: look.ASCII || (std.out == os.Stdout && tty.OnlyASCII(ctx)),
 	})
 }
 
 func (c *fleetConfig) connect(ctx context.Context, name string, prompt bool) (*fleet.Source, error) {
-	a, t, err := c.open(ctx, name, prompt)
+	own, t, err := c.open(ctx, name, prompt)
 	if err != nil {
 		return nil, err
 	}
-	s := a.session(t, hostsOf(t), readsAll)
+	s := own.sessions.session(t, hostsOf(t), readsAll)
 	if err := s.start(ctx, true); err != nil {
-		a.close()
+		own.Close()
 		return nil, err
 	}
 	return &fleet.Source{
 		Feed: s.Collector, Refresh: t.Refresh, Judge: listed(t, s.state.acks()),
-		Stop: func() { s.stop(); a.close() },
+		Stop: func() { s.stop(); own.Close() },
 		Console: func(ctx context.Context, v *fleet.Visit) error {
 			setup := liveSetup(s)
 			setup.fleet, setup.visit = c.names, v
-			return a.console(ctx, v.Feed, setup)
+			return runConsole(ctx, own.std, v.Feed, setup)
 		},
 	}, nil
 }

@@ -26,21 +26,23 @@ func exitWith(s fleet.Status) error {
 }
 
 // checkAll is check for several clusters.
-func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, format string, details bool) error {
-	all, err := a.fleetOf(ctx, fs, f)
+func checkAll(
+	ctx context.Context, std *streams, res *resolver, fs *pflag.FlagSet, f config.Flags, format string, details bool,
+) error {
+	all, err := fleetOf(ctx, res, fs, f)
 	if err != nil {
-		return a.noVerdict(format, err)
+		return noVerdict(std, format, err)
 	}
 	rows := make([]fleet.Row, len(all.names))
-	errs := all.each(ctx, len(rows), func(i int, own *app, t *config.Target) error {
-		s, err := own.settledSnapshot(ctx, t)
+	errs := all.each(ctx, len(rows), func(i int, own *App, t *config.Target) error {
+		s, _, err := settle(ctx, own.std, own.sessions, t, false)
 		if err == nil {
 			s = withHungSource(ctx, s, t)
 		}
 		if err := cmp.Or(context.Cause(ctx), err); err != nil {
 			return err
 		}
-		rows[i] = rowOf(a.shownByCheck(s, t, format), t)
+		rows[i] = rowOf(shownByCheck(std, s, t, format), t)
 		return nil
 	})
 	for i, err := range errs {
@@ -49,14 +51,14 @@ func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, f
 		}
 	}
 	slices.SortFunc(rows, fleet.WorstFirst)
-	if err := writeRows(a.out, rows, format); err != nil {
+	if err := writeRows(std.out, rows, format); err != nil {
 		return &exitError{exitUnknown, err}
 	}
 	for _, r := range rows {
 		if !details || r.Snapshot == nil {
 			continue
 		}
-		if err := writeDetails(a.out, format, r.Name+": ", r.Name, r.Snapshot); err != nil {
+		if err := writeDetails(std.out, format, r.Name+": ", r.Name, r.Snapshot); err != nil {
 			return &exitError{exitUnknown, err}
 		}
 	}
@@ -98,18 +100,21 @@ var fleetFormats = map[string]func(*report.Fleet, io.Writer) error{
 }
 
 // reportAll writes one page that ranks the reports of several clusters.
-func (a *app) reportAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, o reportOptions, schemas []string) (fleet.Status, error) {
+func reportAll(
+	ctx context.Context, std *streams, res *resolver, fs *pflag.FlagSet, f config.Flags, o reportOptions,
+	schemas []string,
+) (fleet.Status, error) {
 	write := fleetFormats[cmp.Or(o.format, strings.TrimPrefix(filepath.Ext(o.output), "."), "md")]
 	if write == nil || o.since != "" || o.resume {
 		return 0, usage("--all writes .html, .md or .json, and takes neither --since nor --resume")
 	}
-	all, err := a.fleetOf(ctx, fs, f)
+	all, err := fleetOf(ctx, res, fs, f)
 	if err := cmp.Or(err, checkWritable(o.output)); err != nil {
 		return 0, err
 	}
 	page := &report.Fleet{At: time.Now(), Clusters: make([]report.Ranked, len(all.names))}
-	errs := all.each(ctx, reportsAtOnce, func(i int, own *app, t *config.Target) (err error) {
-		page.Clusters[i].Report, err = own.gatherReport(ctx, t, o, schemas)
+	errs := all.each(ctx, reportsAtOnce, func(i int, own *App, t *config.Target) (err error) {
+		page.Clusters[i].Report, err = gatherReport(ctx, own.std, own.sessions, t, o, schemas)
 		return cmp.Or(err, ctx.Err())
 	})
 	status := map[string]fleet.Status{}
@@ -126,7 +131,7 @@ func (a *app) reportAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, 
 	slices.SortStableFunc(page.Clusters, func(x, y report.Ranked) int {
 		return cmp.Or(status[y.Cluster].Rank()-status[x.Cluster].Rank(), slices.Compare(problems(y.Report), problems(x.Report)))
 	})
-	return status[page.Clusters[0].Cluster], a.writeTo(o.output, func(w io.Writer) error { return write(page, w) })
+	return status[page.Clusters[0].Cluster], std.writeTo(o.output, func(w io.Writer) error { return write(page, w) })
 }
 
 // problems returns the level of the verdict, and the numbers of critical findings and of warnings. r may be nil.

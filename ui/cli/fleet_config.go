@@ -21,15 +21,15 @@ import (
 
 // fleetConfig is some clusters of config.toml.
 type fleetConfig struct {
-	app       *app
+	res       *resolver
 	flags     config.Flags
 	names     []string
 	addresses map[string][]string // of all clusters in the file, as they are dialled
 }
 
 // fleetOf returns the clusters that the arguments name, or all.
-func (a *app) fleetOf(ctx context.Context, fs *pflag.FlagSet, f config.Flags) (*fleetConfig, error) {
-	all, err := config.ClusterNames(a.env(), f.ConfigFile)
+func fleetOf(ctx context.Context, res *resolver, fs *pflag.FlagSet, f config.Flags) (*fleetConfig, error) {
+	all, err := config.ClusterNames(res.env, f.ConfigFile)
 	fs.Visit(func(flag *pflag.Flag) {
 		if _, connects := flag.Annotations[connectionKey]; connects && flag.Name != "config" && flag.Name != "no-defaults" {
 			err = usage("--%s would go to every cluster: set it for each in config.toml", flag.Name)
@@ -43,18 +43,17 @@ func (a *app) fleetOf(ctx context.Context, fs *pflag.FlagSet, f config.Flags) (*
 	case i >= 0:
 		return nil, usage("argument %d is no cluster of config.toml; %s", i+1, humanize.Hint(f.Args[i], all))
 	}
-	c := &fleetConfig{app: a, flags: f, addresses: map[string][]string{}}
+	c := &fleetConfig{res: res, flags: f, addresses: map[string][]string{}}
 	for _, name := range all {
 		if len(f.Args) == 0 || slices.Contains(f.Args, name) {
 			c.names = append(c.names, name)
 		}
-		c.addresses[name] = a.configuredAddresses(ctx, f, name)
+		c.addresses[name] = configuredAddresses(ctx, res.env, f, name)
 	}
 	return c, nil
 }
 
-func (a *app) configuredAddresses(ctx context.Context, f config.Flags, name string) (all []string) {
-	env := a.env()
+func configuredAddresses(ctx context.Context, env config.Env, f config.Flags, name string) (all []string) {
 	env.Run = func(context.Context, []string) ([]byte, error) { return []byte("not asked for"), nil }
 	t, err := config.ResolveAlone(ctx, f, env, name)
 	if err != nil || t.Kube != nil {
@@ -71,9 +70,10 @@ func (a *app) configuredAddresses(ctx context.Context, f config.Flags, name stri
 
 var errNeedsPassword = errors.New("it asks for a password: open it, or set password_command in config.toml")
 
-// open resolves a cluster. It shares nothing with the others, as if it had a process of its own. Close the app afterwards.
-func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app, *config.Target, error) {
-	env := c.app.env()
+// open resolves a cluster. It shares nothing with the others, as if it had a process of its own. Close the App
+// afterwards.
+func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*App, *config.Target, error) {
+	env := c.res.env
 	get := env.Get
 	env.Get = func(variable string) string {
 		if variable == "MYSQL_PWD" { // nothing says which cluster it is for
@@ -91,22 +91,23 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app,
 	case t.NeedsPassword() && !prompt:
 		return nil, nil, errNeedsPassword
 	case t.NeedsPassword():
-		c.app.warn("cluster " + name + ", user " + t.User)
-		password, err := c.app.askPassword()
+		c.res.std.warn("cluster " + name + ", user " + t.User)
+		password, err := c.res.std.askPassword()
 		if err != nil {
 			return nil, nil, err
 		}
 		t.SetPassword(password)
 	}
-	own := &app{streams: streams{in: c.app.in, out: c.app.out, err: io.Discard}, inFleet: true, environment: &env}
+	own := New(Setup{In: c.res.std.in, Out: c.res.std.out, Err: io.Discard, Env: &env})
+	own.sessions.inFleet = true
 	var members sync.Map
 	t.Dial = c.dialer(name, t, &members)
-	own.onMember = func(address string) {
+	own.sessions.onMember = func(address string) {
 		if cfg, err := t.Driver(address); err == nil {
 			members.Store(cfg.Addr, true)
 		}
 	}
-	return own, t, own.openWays(ctx, t, prompt)
+	return own, t, own.res.openWays(ctx, t, prompt)
 }
 
 // runWithoutTerminal makes a password manager fail where it would write its prompt over the list.
@@ -139,25 +140,25 @@ func (c *fleetConfig) dialer(name string, t *config.Target, members *sync.Map) f
 				return nil, otherClusterError(other)
 			}
 		}
-		if c.app.dial != nil {
-			return c.app.dial(ctx, network, address)
+		if c.res.dial != nil {
+			return c.res.dial(ctx, network, address)
 		}
 		return t.Tunnel.Dial(ctx, network, address)
 	}
 }
 
 // each calls do for the clusters, some at a time, and returns their errors in the order of the names.
-func (c *fleetConfig) each(ctx context.Context, atOnce int, do func(i int, a *app, t *config.Target) error) []error {
+func (c *fleetConfig) each(ctx context.Context, atOnce int, do func(i int, own *App, t *config.Target) error) []error {
 	errs, slots := make([]error, len(c.names)), make(chan struct{}, atOnce)
 	var all safe.Group
 	for i, name := range c.names {
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
-			a, t, err := c.open(ctx, name, false)
+			own, t, err := c.open(ctx, name, false)
 			if err == nil {
-				defer a.close()
-				err = do(i, a, t)
+				defer own.Close()
+				err = do(i, own, t)
 			}
 			errs[i] = err
 		})

@@ -15,25 +15,31 @@ const fleetScenario = "fleet"
 // demoFleet has the scenario of each cluster.
 var demoFleet = map[string]string{"shop-prod": "split-brain", "shop-staging": "calm", "billing": "flow-control", "search": "runaway"}
 
-func (a *app) watchDemoFleet(ctx context.Context, o demo.Options, look *config.Target) error {
+func watchDemoFleet(
+	ctx context.Context, std *streams, sessions sessionBuilder, o demo.Options, look *config.Target,
+) error {
 	names := slices.Sorted(maps.Keys(demoFleet))
 	clusters := make([]*fleet.Cluster, len(names))
 	for i, name := range names {
 		o, t := o, *look
 		o.Scenario, o.Seed = demoFleet[name], uint64(i)
 		t.Cluster, t.Production = name, name == "shop-prod"
-		connect := func(ctx context.Context, _ bool) (*fleet.Source, error) { return a.demoSource(ctx, o, &t, names) }
+		connect := func(ctx context.Context, _ bool) (*fleet.Source, error) {
+			return demoSource(ctx, std, sessions, o, &t, names)
+		}
 		clusters[i] = &fleet.Cluster{Name: name, Connect: connect}
 	}
-	return a.showFleet(ctx, clusters, look, fleetScenario)
+	return showFleet(ctx, std, clusters, look, fleetScenario)
 }
 
-func (a *app) demoSource(ctx context.Context, o demo.Options, t *config.Target, names []string) (*fleet.Source, error) {
+func demoSource(
+	ctx context.Context, std *streams, sessions sessionBuilder, o demo.Options, t *config.Target, names []string,
+) (*fleet.Source, error) {
 	sim, err := demo.Start(ctx, o)
 	if err != nil {
 		return nil, err
 	}
-	col, setup, stop, err := a.collectDemo(ctx, o.Scenario, sim, t)
+	col, setup, stop, err := collectDemo(ctx, sessions, o.Scenario, sim, t)
 	if err != nil {
 		_ = sim.Close()
 		return nil, err
@@ -42,7 +48,7 @@ func (a *app) demoSource(ctx context.Context, o demo.Options, t *config.Target, 
 		Feed: col, Refresh: t.Refresh, Judge: listed(t, nil), Stop: func() { stop(); _ = sim.Close() },
 		Console: func(ctx context.Context, v *fleet.Visit) error {
 			setup.fleet, setup.visit = names, v
-			return a.console(ctx, v.Feed, *setup)
+			return runConsole(ctx, std, v.Feed, *setup)
 		},
 	}, nil
 }

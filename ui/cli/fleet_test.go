@@ -76,7 +76,7 @@ func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 	path := program.File(t, "config.toml",
 		"[clusters.a]\nseeds = ['127.0.0.1:1']\n[clusters.b]\nseeds = ['127.0.0.1:2']\n")
 	f := config.Flags{ConfigFile: path, NoDefaults: true, Args: []string{"a"}}
-	all, err := (&app{dial: refuse}).fleetOf(t.Context(), &pflag.FlagSet{}, f)
+	all, err := fleetOf(t.Context(), New(Setup{Dial: refuse}).res, &pflag.FlagSet{}, f)
 	actiontest.Must(t, err)
 	_, target, err := all.open(t.Context(), "a", false)
 	actiontest.Must(t, err)

@@ -48,10 +48,10 @@ func jsonFlags(c *cobra.Command, asJSON *bool) {
 }
 
 // columns returns the width for tables.
-func (a *app) columns() int {
+func (std *streams) columns() int {
 	const inPipe = 160
 	width, _ := strconv.Atoi(os.Getenv("COLUMNS"))
-	screen := terminalOf(a.out)
+	screen := terminalOf(std.out)
 	if screen != nil {
 		columns, _, _ := term.GetSize(screen.Fd())
 		width = cmp.Or(columns, width)
@@ -59,8 +59,8 @@ func (a *app) columns() int {
 	return min(cmp.Or(width, inPipe), 1000)
 }
 
-func (a *app) printJSON(document any) error {
-	out := json.NewEncoder(a.out)
+func (std *streams) printJSON(document any) error {
+	out := json.NewEncoder(std.out)
 	out.SetIndent("", "  ")
 	return out.Encode(document)
 }

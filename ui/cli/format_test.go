@@ -14,7 +14,7 @@ func TestEveryCommandWithMachineOutputTakesFormatJSON(t *testing.T) {
 	without := strings.Fields("galeratop accept bundle config demo equal fleet forget help man replay rolling " +
 		"salvage serve")
 	absent := t.TempDir() + "/absent.toml" // ends a command before it connects
-	for _, c := range commandsFrom((&app{}).root()) {
+	for _, c := range commandsFrom(testRoot()) {
 		name := c.Name()
 		if c.Flag("format") == nil {
 			exempt := slices.Contains(without, name) || c.Parent().Name() == "config"

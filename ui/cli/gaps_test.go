@@ -101,7 +101,7 @@ func (s *spoiler) check(t *testing.T) (last *model.Snapshot) {
 		o := collector.Options{
 			Seeds: s.sim.Addresses(), Interval: 500 * time.Millisecond, Driver: s.driver, Resolve: demo.NoSuchHost,
 		}
-		on := (&app{environment: program.NewEnv(t)}).newSession(&config.Target{}, hosts, o, readsAll)
+		on := New(Setup{Env: program.NewEnv(t)}).sessions.newSession(&config.Target{}, hosts, o, readsAll)
 		must(t, on.start(t.Context(), true))
 		defer on.stop()
 		last = on.Worst(t.Context(), on.first)

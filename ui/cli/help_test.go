@@ -15,7 +15,7 @@ import (
 )
 
 func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
-	for _, c := range commandsFrom((&app{}).root()) {
+	for _, c := range commandsFrom(testRoot()) {
 		help := program.Command(t, strings.Fields(c.CommandPath() + " --help")[1:]...).Out
 		for line := range strings.SplitSeq(help, "\n") {
 			if len([]rune(line)) > 80 {
@@ -48,7 +48,7 @@ func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
 	if lines := strings.Count(first, "\n"); lines > twoScreens {
 		t.Errorf("the first help has %d lines", lines)
 	}
-	for _, c := range (&app{}).root().Commands() {
+	for _, c := range testRoot().Commands() {
 		if c.Hidden {
 			continue
 		}
@@ -199,7 +199,7 @@ func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
 }
 
 func TestEveryCommandThatTakesSSHListsIt(t *testing.T) {
-	for _, c := range commandsFrom((&app{}).root()) {
+	for _, c := range commandsFrom(testRoot()) {
 		if listed := strings.Contains(helpText(c, 80), "\n  --ssh "); listed != (c.Flag("ssh") != nil) {
 			t.Errorf("%s lists --ssh: %v", c.Name(), listed)
 		}

@@ -67,8 +67,8 @@ type findingHook struct {
 }
 
 // startFindingHook keeps the pages in a file, unless its path is "".
-func (a *app) startFindingHook(
-	ctx context.Context, settings func() pager.Settings, console, path string,
+func startFindingHook(
+	ctx context.Context, std *streams, settings func() pager.Settings, console, path string,
 ) *findingHook {
 	var warning sync.Mutex
 	c := &findingHook{
@@ -78,13 +78,13 @@ func (a *app) startFindingHook(
 		relay: func(line string) {
 			warning.Lock()
 			defer warning.Unlock()
-			_, _ = fmt.Fprint(a.streams.err, line)
+			_, _ = fmt.Fprint(std.err, line)
 		},
 		values: privacy.NewValueRedactor(),
 		warnf: func(format string, args ...any) {
 			warning.Lock()
 			defer warning.Unlock()
-			a.warn("on_finding: " + model.Printable(fmt.Sprintf(format, args...), 500))
+			std.warn("on_finding: " + model.Printable(fmt.Sprintf(format, args...), 500))
 		},
 	}
 	c.pager = newPager(c, path)

@@ -81,9 +81,9 @@ func TestAMistypedCommandIsSuggestedUnlessItIsAHost(t *testing.T) {
 		var f config.Flags
 		root := &cobra.Command{Use: "galeratop", Run: func(*cobra.Command, []string) {}}
 		root.PersistentFlags().BoolP("help", "?", false, "")
-		root.AddCommand((&app{}).root().Commands()...)
+		root.AddCommand(testRoot().Commands()...)
 		connectFlags(root.Flags(), &f)
-		new(app).suggestCommands(root, &f, lookup)
+		suggestCommands(config.OSEnv(), root, &f, lookup)
 		root.SetOut(io.Discard)
 		root.SetErr(io.Discard)
 		root.SetArgs(expandPasswordFlag(append([]string{"--config", toml}, strings.Fields(line)...)))

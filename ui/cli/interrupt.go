@@ -11,22 +11,20 @@ import (
 
 // pastInterrupt returns a context that outlives the first Ctrl-C, so that a procedure can still be undone. A second one
 // ends it, and so does any other signal: then nobody is there to ask.
-func (a *app) pastInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
-	signals := a.signals
-	if signals == nil && !a.onTerminal() {
+func (std *streams) pastInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
+	if std.signals == nil && !std.onTerminal() {
 		return context.WithCancel(ctx)
 	}
-	if signals == nil {
-		signals = make(chan os.Signal, 2)
-		signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-		a.cleanups = append(a.cleanups, func() { signal.Stop(signals) })
+	if std.signals == nil {
+		std.signals = make(chan os.Signal, 2)
+		signal.Notify(std.signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	}
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	safe.Go(func() {
 		defer cancel()
 		for range 2 {
 			select {
-			case got := <-signals:
+			case got := <-std.signals:
 				if got != os.Interrupt {
 					return
 				}

@@ -9,7 +9,7 @@ import (
 )
 
 // openKube finds the target's pods, if it is in Kubernetes. The forwards last until the command ends.
-func (a *app) openKube(ctx context.Context, t *config.Target) error {
+func (res *resolver) openKube(ctx context.Context, t *config.Target) error {
 	if t.Kube == nil {
 		return nil
 	}
@@ -21,9 +21,9 @@ func (a *app) openKube(ctx context.Context, t *config.Target) error {
 	case err != nil:
 		return noAnswer("%w", err)
 	}
-	a.cleanups = append(a.cleanups, stop)
+	res.cleanups = append(res.cleanups, stop)
 	for _, w := range append(t.Warnings[warned:], t.Pods().Notes...) {
-		a.warn("warning: " + model.Printable(w, 500))
+		res.std.warn("warning: " + model.Printable(w, 500))
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ type logsOptions struct {
 	all                  bool
 }
 
-func (a *app) logs() *cobra.Command {
+func newLogsCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o logsOptions
 	c := &cobra.Command{
@@ -46,7 +46,7 @@ func (a *app) logs() *cobra.Command {
 		Example: "galeratop logs db1.err db2.err db3.err.gz\ngaleratop logs --since 2h --format md shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runLogs(ctx, f, &o) })
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error { return runLogs(ctx, std, res, sessions, f, &o) })
 	c.Flags().StringVar(&o.since, "since", "", sinceHelp)
 	c.Flags().StringVar(&o.until, "until", "", "end at this time")
 	c.Flags().StringArrayVar(&o.zones, "zone", nil, "`zone` of times that have none, and of the output: UTC, +02:00, Europe/Berlin, FILE=ZONE")
@@ -58,7 +58,9 @@ func (a *app) logs() *cobra.Command {
 	return c
 }
 
-func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err error) {
+func runLogs(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *logsOptions,
+) (err error) {
 	wish := timeline.Options{All: o.all, Redact: privacy.NewRedactor().LogLine}
 	if wish.Since, err = timeline.ParseBound(o.since); err != nil {
 		return usage("--since %s: %w", o.since, err)
@@ -66,15 +68,16 @@ func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err 
 	if wish.Until, err = timeline.ParseBound(o.until); err != nil {
 		return usage("--until %s: %w", o.until, err)
 	}
-	find := a.logsOfFiles
-	if f.Kube != "" || f.SSH || a.namesCluster(&f) {
-		find = a.logsOfCluster
+	var sources []timeline.Source
+	if f.Kube != "" || f.SSH || namesCluster(res.env, &f) {
+		sources, err = logsOfCluster(ctx, res, sessions, f, o.zones, &wish)
+	} else {
+		sources, err = logsOfFiles(std, f, o.zones, &wish)
 	}
-	sources, err := find(ctx, f, o.zones, &wish)
 	if err != nil {
 		return err
 	}
-	if !a.private() {
+	if !res.private() {
 		wish.Redact = nil
 	}
 	account, err := timeline.Read(ctx, sources, wish)
@@ -82,30 +85,30 @@ func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err 
 	case errors.Is(err, timeline.ErrNoLog) && len(account.Skipped) == 1:
 		return usage("%s: %s", account.Skipped[0].File, account.Skipped[0].Why)
 	case errors.Is(err, timeline.ErrNoLog):
-		a.warnOfSkipped(account)
+		warnOfSkipped(std, account)
 		return usage("none of the %d files is an error log", len(sources))
 	case errors.Is(err, timeline.ErrPeriod):
 		return usage("--since %s --until %s: %w", o.since, o.until, err)
 	case err != nil:
 		return err
 	}
-	a.warnOfSkipped(account)
-	return a.printAccount(account, o.format, f.NoColor)
+	warnOfSkipped(std, account)
+	return printAccount(std, account, o.format, f.NoColor)
 }
 
-func (a *app) warnOfSkipped(account *timeline.Account) {
+func warnOfSkipped(std *streams, account *timeline.Account) {
 	for _, s := range account.Skipped {
-		a.warn(s.File + ": " + s.Why)
+		std.warn(s.File + ": " + s.Why)
 	}
 }
 
 // namesCluster reports whether the only argument is a configured cluster. Nothing else is connected to: a mistyped file
 // name must not be taken for a host.
-func (a *app) namesCluster(f *config.Flags) bool {
+func namesCluster(env config.Env, f *config.Flags) bool {
 	if len(f.Args) != 1 {
 		return false
 	}
-	report, err := config.Check(a.env(), f.ConfigFile)
+	report, err := config.Check(env, f.ConfigFile)
 	if err != nil { // which resolving the cluster reports, unless this is a file
 		_, path := timeline.SplitArgument(f.Args[0])
 		_, missing := os.Stat(path)
@@ -114,14 +117,14 @@ func (a *app) namesCluster(f *config.Flags) bool {
 	return slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool { return c.Name == f.Args[0] })
 }
 
-func (a *app) logsOfFiles(_ context.Context, f config.Flags, zones []string, wish *timeline.Options) ([]timeline.Source, error) {
+func logsOfFiles(std *streams, f config.Flags, zones []string, wish *timeline.Options) ([]timeline.Source, error) {
 	if len(f.Args) == 0 {
-		if terminalOf(a.in) != nil {
+		if terminalOf(std.in) != nil {
 			return nil, usage("name error logs, a folder of them, or a cluster of the configuration file")
 		}
 		f.Args = []string{timeline.Stdin}
 	}
-	sources, err := timeline.Files(f.Args, a.in)
+	sources, err := timeline.Files(f.Args, std.in)
 	switch {
 	case errors.Is(err, os.ErrNotExist) && len(f.Args) == 1:
 		return nil, usage("%s is neither a file nor a cluster of the configuration file", f.Args[0])
@@ -134,16 +137,18 @@ func (a *app) logsOfFiles(_ context.Context, f config.Flags, zones []string, wis
 	return sources, nil
 }
 
-func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string, wish *timeline.Options) ([]timeline.Source, error) {
+func logsOfCluster(
+	ctx context.Context, res *resolver, sessions sessionBuilder, f config.Flags, zones []string, wish *timeline.Options,
+) ([]timeline.Source, error) {
 	shown, err := timeline.SetZones(nil, zones) // hosts tell their own
 	if err != nil {
 		return nil, usage("--zone %w", err)
 	}
-	t, err := a.target(ctx, f)
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return nil, err
 	}
-	hosts, s, err := a.membersWithHosts(ctx, t, "logs")
+	hosts, s, err := sessions.membersWithHosts(ctx, t, "logs")
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +156,7 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 	redactor := privacy.NewRedactor()
 	redactor.Learn(s)
 	wish.Redact = redactor.LogLine
-	if path, err := a.state().auditPath(); err == nil {
+	if path, err := sessions.state().auditPath(); err == nil {
 		wish.Kills = ownKills(&actions.Audit{Path: path}, clusterName(t, s))
 	}
 	sources := fetchLogs(ctx, hosts, s, wish)
@@ -233,16 +238,16 @@ func fetchLogs(ctx context.Context, hosts *inventory.Hosts, s *model.Snapshot, w
 	return sources
 }
 
-func (a *app) printAccount(account *timeline.Account, format string, noColor bool) (err error) {
+func printAccount(std *streams, account *timeline.Account, format string, noColor bool) (err error) {
 	switch format {
 	case "json":
-		return a.printJSON(account)
+		return std.printJSON(account)
 	case "md":
-		_, err = io.WriteString(a.out, account.Markdown())
+		_, err = io.WriteString(std.out, account.Markdown())
 		return err
 	}
-	hasColours := terminalOf(a.out) != nil && os.Getenv("TERM") != "dumb"
+	hasColours := terminalOf(std.out) != nil && os.Getenv("TERM") != "dumb"
 	colour := hasColours && !noColor && os.Getenv("NO_COLOR") == ""
-	_, err = io.WriteString(a.out, account.Text(a.columns(), colour))
+	_, err = io.WriteString(std.out, account.Text(std.columns(), colour))
 	return err
 }

@@ -16,7 +16,7 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 	limits.ApplyAll(s.Findings)
 	for format, reason := range map[string]string{"text": "three|sites", "json": "three|sites", "nagios": "three/sites"} {
 		var out strings.Builder
-		err := checkFormats[format](&app{streams: streams{out: &out}}, verdict{}, s)
+		err := checkFormats[format](&out, verdict{}, s)
 		if err != nil || !strings.Contains(out.String(), reason) {
 			t.Errorf("%s: %v, %s", format, err, &out)
 		}

@@ -15,10 +15,10 @@ import (
 //go:embed man.roff
 var manEnd string
 
-func (a *app) man() *cobra.Command {
+func newManCommand(std *streams) *cobra.Command {
 	c := &cobra.Command{Use: "man", Short: "Print the man page", Hidden: true, Args: cobra.NoArgs}
-	c.RunE = a.command(func(context.Context, []string) error {
-		_, err := io.WriteString(a.out, manPage(c.Root()))
+	c.RunE = command(func(context.Context, []string) error {
+		_, err := io.WriteString(std.out, manPage(c.Root()))
 		return err
 	})
 	return c

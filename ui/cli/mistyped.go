@@ -18,21 +18,21 @@ import (
 type hostLookup func(ctx context.Context, host string) ([]string, error)
 
 // suggestCommands makes root refuse a first argument that resembles a command and is neither a cluster nor a host.
-func (a *app) suggestCommands(root *cobra.Command, f *config.Flags, lookup hostLookup) {
-	root.Args = func(c *cobra.Command, args []string) error { return a.mistypedCommand(c, f, args, lookup) }
+func suggestCommands(env config.Env, root *cobra.Command, f *config.Flags, lookup hostLookup) {
+	root.Args = func(c *cobra.Command, args []string) error { return mistypedCommand(env, c, f, args, lookup) }
 	// The flags of the command that was meant are unknown to root.
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		if c != root {
 			return err
 		}
-		if mistyped := a.mistypedCommand(c, f, c.Flags().Args(), lookup); mistyped != nil {
+		if mistyped := mistypedCommand(env, c, f, c.Flags().Args(), lookup); mistyped != nil {
 			return mistyped
 		}
 		return err
 	})
 }
 
-func (a *app) mistypedCommand(root *cobra.Command, f *config.Flags, args []string, lookup hostLookup) error {
+func mistypedCommand(env config.Env, root *cobra.Command, f *config.Flags, args []string, lookup hostLookup) error {
 	if len(args) == 0 || strings.ContainsAny(args[0], ".:/,@") || f.Password == askPassword+args[0] {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (a *app) mistypedCommand(root *cobra.Command, f *config.Flags, args []strin
 		}
 	}
 	meant := humanize.Nearest(strings.ToLower(word), names)
-	if meant == "" || a.resemblesCluster(word, f.ConfigFile) || !isUnknownHost(root.Context(), word, lookup) {
+	if meant == "" || resemblesCluster(env, word, f.ConfigFile) || !isUnknownHost(root.Context(), word, lookup) {
 		return nil
 	}
 	if meant == "version" {
@@ -58,8 +58,8 @@ func (a *app) mistypedCommand(root *cobra.Command, f *config.Flags, args []strin
 }
 
 // resemblesCluster is also true if the configuration cannot be read: that error comes first.
-func (a *app) resemblesCluster(word, configFile string) bool {
-	report, err := config.Check(a.env(), configFile)
+func resemblesCluster(env config.Env, word, configFile string) bool {
+	report, err := config.Check(env, configFile)
 	return err != nil || slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool {
 		return humanize.Nearest(word, []string{c.Name}) != ""
 	})
@@ -77,18 +77,18 @@ func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {
 var laterCommands = []string{"top", "writes", "salvage"}
 
 // yieldToCluster removes a later command if the line, without it, opens a configured cluster of that name.
-func (a *app) yieldToCluster(root *cobra.Command, args []string) {
+func yieldToCluster(env config.Env, root *cobra.Command, args []string) {
 	c, _, err := root.Find(args)
 	if err != nil || !slices.Contains(laterCommands, c.Name()) {
 		return
 	}
-	flags := new(app).root().Flags()
+	flags := newRootCommand(nil, &resolver{}, sessionBuilder{}).Flags()
 	flags.SetOutput(io.Discard)
 	if flags.Parse(args) != nil {
 		return
 	}
 	file, _ := flags.GetString("config")
-	if a.namesCluster(&config.Flags{Args: flags.Args(), ConfigFile: file}) {
+	if namesCluster(env, &config.Flags{Args: flags.Args(), ConfigFile: file}) {
 		root.RemoveCommand(c)
 	}
 }

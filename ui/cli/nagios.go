@@ -8,10 +8,10 @@ import (
 )
 
 // noVerdict ends check as unknown. Nagios shows only stdout, so in its format the error goes there too.
-func (a *app) noVerdict(format string, err error) error {
+func noVerdict(std *streams, format string, err error) error {
 	if format == "nagios" {
 		text := strings.NewReplacer("\n", "; ", "|", "/").Replace(err.Error()) // a bar would start the performance data
-		_, _ = fmt.Fprintf(a.out, "GALERA UNKNOWN - %s\n", model.Printable(text, 2000))
+		_, _ = fmt.Fprintf(std.out, "GALERA UNKNOWN - %s\n", model.Printable(text, 2000))
 	}
 	return &exitError{exitUnknown, err}
 }

@@ -66,8 +66,8 @@ func TestTheIncidentEndsWithTheLastProblemAlsoAfterARestart(t *testing.T) {
 		{`cat >>"$0"`, [][]model.Level{{3, 2}, {0, 2}}},
 		{`cat >>"$0"`, [][]model.Level{{0, 2}, {}}},
 	} {
-		a := &app{streams: streams{err: t.Output()}}
-		hook := a.startFindingHook(t.Context(), running("sh", "-c", watcher.program, heard), "", pages)
+		hook := startFindingHook(t.Context(), &streams{err: t.Output()},
+			running("sh", "-c", watcher.program, heard), "", pages)
 		hook.grace = time.Minute
 		for _, levels := range watcher.levels {
 			hook.compare(findingsAt(levels...), "shop")
@@ -91,8 +91,7 @@ func TestPagesGoOutWhileNothingCanBeStoredAndFindingsHang(t *testing.T) {
 	heard := filepath.Join(t.TempDir(), "heard")
 	const onlyPages = `grep problem_change >>"$0" || sleep 1000`
 	pages := filepath.Join(program.File(t, "no directory", ""), "pages.json")
-	a := &app{streams: streams{err: &said}}
-	hook := a.startFindingHook(t.Context(), running("sh", "-c", onlyPages, heard), "", pages)
+	hook := startFindingHook(t.Context(), &streams{err: &said}, running("sh", "-c", onlyPages, heard), "", pages)
 	hook.compare(findingsAt(1), "shop")
 	hook.compare(findingsAt(1, 3), "shop")
 	for len(hook.pager.outbox.Stored().Unsent) > 0 {
@@ -152,9 +151,9 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		},
 		{[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)}, "critical: " + hostileHeadline, "resolved"},
 	} {
-		a := &app{streams: streams{err: t.Output()}}
 		script := []string{"env", "no_proxy=*", "python3", "../../packaging/monitoring/notify.py"}
-		hook := a.startFindingHook(t.Context(), running(append(script, c.args...)...), "galeratop shop", "")
+		hook := startFindingHook(t.Context(), &streams{err: t.Output()},
+			running(append(script, c.args...)...), "galeratop shop", "")
 		hook.grace = time.Minute
 		hook.compare(findingsAt(3), "shop")
 		hook.compare(findingsAt(), "shop")
@@ -188,7 +187,7 @@ func TestPagerDutyGetsAKeyForAWorseningAndNoRejectedPageAgain(t *testing.T) {
 	var said bytes.Buffer
 	key := program.File(t, "key", "k")
 	script := running("env", "no_proxy=*", "python3", "../../packaging/monitoring/notify.py", "pagerduty", key, web.URL)
-	hook := (&app{streams: streams{err: &said}}).startFindingHook(t.Context(), script, "", "")
+	hook := startFindingHook(t.Context(), &streams{err: &said}, script, "", "")
 	hook.grace = time.Minute
 	for _, level := range []model.Level{2, 3, 0} {
 		hook.compare(findingsAt(level), "shop")

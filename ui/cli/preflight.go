@@ -40,7 +40,7 @@ type preflightFlags struct {
 	guard        bool
 }
 
-func (a *app) preflight() *cobra.Command {
+func newPreflightCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f preflightFlags
 	c := &cobra.Command{
 		Use:   "preflight [flags] [HOST[:PORT]... | CLUSTER]",
@@ -51,12 +51,12 @@ func (a *app) preflight() *cobra.Command {
 		Example: "galeratop preflight --defaults-file /etc/mysql/my.cnf\ngaleratop preflight -u monitor --accept-sst db2 db3",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f.connect, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&f.connect, func(ctx context.Context) error {
 		for _, name := range []string{"host", "user", "password", "client-defaults-file", "config", "login-path", "socket", "kube"} {
 			f.explicit = f.explicit || c.Flags().Changed(name)
 		}
 		f.explicit = f.explicit || len(f.connect.Args) > 0
-		return a.runPreflight(ctx, &f)
+		return runPreflight(ctx, std, res, sessions, &f)
 	})
 	c.Flags().StringVar(&f.defaultsFile, "defaults-file", "", "option file the server is started with (default: those it reads by itself)")
 	c.Flags().StringVar(&f.unit, "unit", "", "systemd unit that starts the server, such as mariadb@shop (default: the one this runs in, or the package's)")
@@ -89,12 +89,12 @@ var preflightFormats = map[string]func(io.Writer, *preflight.Verdict) error{
 // which say nothing about another. A guard lets through a start that only fails, so it need not find out.
 func (f *preflightFlags) wantsTrial(way host.Transport) bool { return way.Local() && !f.guard }
 
-func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
+func runPreflight(ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f *preflightFlags) error {
 	o, err := f.options()
 	if err != nil {
 		return err
 	}
-	t, err := a.aimPreflight(ctx, f, &o)
+	t, err := aimPreflight(ctx, res, sessions, f, &o)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	if err := ctx.Err(); err != nil {
 		return noAnswer("interrupted before all members were asked")
 	}
-	if err := preflightFormats[f.format](a.out, v); err != nil {
+	if err := preflightFormats[f.format](std.out, v); err != nil {
 		return err
 	}
 	if v.Code != preflight.CodeSafe {
@@ -120,13 +120,15 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 }
 
 // aimPreflight adds to the options how members and hosts are reached. The target is nil if that is not known.
-func (a *app) aimPreflight(ctx context.Context, f *preflightFlags, o *gather.Options) (*config.Target, error) {
-	t, err := a.target(ctx, f.connect)
+func aimPreflight(
+	ctx context.Context, res *resolver, sessions sessionBuilder, f *preflightFlags, o *gather.Options,
+) (*config.Target, error) {
+	t, err := res.target(ctx, f.connect)
 	switch {
 	case err == nil && t.Kube != nil:
 		return nil, usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
 	case err == nil && f.connect.SSH && len(f.connect.Args) == 1:
-		return t, a.overSSH(ctx, o, t)
+		return t, overSSH(ctx, sessions, o, t)
 	case err != nil && (f.explicit || f.container != ""):
 		return nil, err
 	case err != nil:
@@ -136,7 +138,7 @@ func (a *app) aimPreflight(ctx context.Context, f *preflightFlags, o *gather.Opt
 		if f.explicit && len(f.connect.Args) > 0 {
 			o.Known = slices.DeleteFunc(slices.Concat(t.Seeds, t.Expected), filepath.IsAbs)
 		}
-		o.Query = a.memberPoller(t)
+		o.Query = sessions.memberPoller(t)
 		o.Read = hostReader(t)
 		o.Hosts, o.Driver = new(hostsOf(t)), t.Driver
 		o.ByHand = len(t.Service[string(host.Start)]) == 0
@@ -187,9 +189,9 @@ func inContainer(ctx context.Context, o *gather.Options, t *config.Target, name 
 }
 
 // overSSH turns the options to the host that --ssh names.
-func (a *app) overSSH(ctx context.Context, o *gather.Options, t *config.Target) error {
+func overSSH(ctx context.Context, sessions sessionBuilder, o *gather.Options, t *config.Target) error {
 	o.Transport, o.Host, o.Environ = wayOf(t), t.HostOf(t.Seeds[0]), nil
-	poll, seeds := a.memberPoller(t), t.Seeds
+	poll, seeds := sessions.memberPoller(t), t.Seeds
 	o.Query = func(ctx context.Context, _ []string) (*model.Snapshot, string) { return poll(ctx, seeds) }
 	o.Read, o.Hosts, o.Driver = hostReader(t), new(hostsOf(t)), t.Driver
 	id, err := remote.Identify(ctx, o.Transport, o.Host, host.Facts{DefaultsFile: o.DefaultsFile})
@@ -201,7 +203,7 @@ func (a *app) overSSH(ctx context.Context, o *gather.Options, t *config.Target) 
 }
 
 // memberPoller returns a function that polls the members with the target's account.
-func (a *app) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
+func (a sessionBuilder) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
 		col := a.session(t, hostsOf(t), readsLogs).Collector

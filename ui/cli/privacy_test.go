@@ -89,7 +89,7 @@ func TestPrivacyFromTheFileHoldsForEveryCommandSourceAndFormat(t *testing.T) {
 	t.Cleanup(func() { net.DefaultResolver, simulatedHosts = resolver, nil })
 	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: refuse}   // the demo's names are made up
 	_, _ = net.DefaultResolver.LookupHost(t.Context(), "first.invalid") // its channel must not belong to the bubble
-	root := new(app).root()
+	root := testRoot()
 	for _, c := range append(root.Commands(), root) {
 		if (privacyCases[c.Name()] == nil) == (notInPrivacyCases[c.Name()] == "") {
 			t.Errorf("%s needs either cases or a reason", c.Name())

@@ -16,8 +16,8 @@ import (
 )
 
 // auditOf returns the audit log for actions on a target.
-func (a *app) auditOf(t *config.Target) (*actions.Audit, error) {
-	path, err := a.state().auditPath()
+func (d stateDir) auditOf(t *config.Target) (*actions.Audit, error) {
+	path, err := d.auditPath()
 	if err != nil {
 		return nil, err
 	}
@@ -28,13 +28,15 @@ func (a *app) auditOf(t *config.Target) (*actions.Audit, error) {
 const procedureRefresh = time.Second
 
 // procedureTarget resolves the flags of a command that changes a cluster step by step.
-func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Target, *actions.Audit, error) {
-	t, err := a.target(ctx, f)
+func procedureTarget(
+	ctx context.Context, res *resolver, state stateDir, f config.Flags,
+) (*config.Target, *actions.Audit, error) {
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return nil, nil, err
 	}
 	t.Refresh = procedureRefresh
-	audit, err := a.auditOf(t)
+	audit, err := state.auditOf(t)
 	return t, audit, err
 }
 
@@ -43,16 +45,17 @@ const withLinks = model.SubjectUsage
 
 // startWalkthrough returns a walkthrough without a guide, fed with snapshots until stop is called. With settle, it
 // first waits for the findings to be confirmed. more is read besides what every action needs.
-func (a *app) startWalkthrough(
-	ctx context.Context, t *config.Target, hosts inventory.Hosts, audit *actions.Audit, settle bool, more model.Subject,
+func startWalkthrough(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
+	audit *actions.Audit, settle bool, more model.Subject,
 ) (w *walkthrough.Walkthrough, stop func(), err error) {
 	reads := readsWork
 	if more&withLinks != 0 {
 		reads = readsResources
 	}
-	s := a.session(t, hosts, reads)
+	s := sessions.session(t, hosts, reads)
 	s.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants | more)
-	lasting, end := a.pastInterrupt(ctx)
+	lasting, end := std.pastInterrupt(ctx)
 	started := context.AfterFunc(ctx, end) // until then there is nothing to undo
 	defer started()
 	if err := s.start(ctx, true); err != nil {
@@ -70,14 +73,14 @@ func (a *app) startWalkthrough(
 		return nil, nil, err
 	}
 	runner := s.runner(audit)
-	w = walkthrough.New(a.in, a.out, runner)
+	w = walkthrough.New(std.in, std.out, runner)
 	w.Lasting = lasting
 	if t.Privacy {
 		w.HideClients()
 	}
 	safe.Go(func() { w.Follow(s.Snapshots()) })
 	return w, func() {
-		_ = a.closeRunner(ctx, runner) // the walkthrough has said what is left
+		_ = closeRunner(ctx, std, runner) // the walkthrough has said what is left
 		closeBalancers(runner.Options.Balancers)
 		s.stop()
 		end()

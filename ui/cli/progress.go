@@ -19,11 +19,11 @@ type progress struct {
 	shown time.Time
 }
 
-func (a *app) newProgress() *progress {
-	if terminalOf(a.streams.err) == nil || os.Getenv("TERM") == "dumb" {
+func (std *streams) newProgress() *progress {
+	if terminalOf(std.err) == nil || os.Getenv("TERM") == "dumb" {
 		return &progress{out: io.Discard}
 	}
-	return &progress{out: a.streams.err, shown: time.Now()}
+	return &progress{out: std.err, shown: time.Now()}
 }
 
 func (p *progress) show(text string) {

@@ -27,6 +27,11 @@ import (
 
 const promisesDir = "../../testdata/promises/"
 
+func testRoot() *cobra.Command {
+	a := New(Setup{})
+	return newRootCommand(a.std, a.res, a.sessions)
+}
+
 func commandsFrom(c *cobra.Command) []*cobra.Command {
 	all := []*cobra.Command{c}
 	for _, sub := range c.Commands() {
@@ -37,7 +42,7 @@ func commandsFrom(c *cobra.Command) []*cobra.Command {
 
 func TestPromisedCommandsAndFlags(t *testing.T) {
 	var today []string
-	for _, c := range commandsFrom((&app{}).root()) {
+	for _, c := range commandsFrom(testRoot()) {
 		today = append(today, c.CommandPath())
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			name := c.CommandPath() + " --" + f.Name
@@ -105,9 +110,9 @@ func TestPromisedExitCodes(t *testing.T) {
 	for _, k := range preflight.Kinds {
 		today = append(today, fmt.Sprintf("preflight with verdict %v: %d", k.Kind, k.Code))
 	}
-	for _, c := range commandsFrom((&app{}).root()) {
+	for _, c := range commandsFrom(testRoot()) {
 		args := strings.Fields(c.CommandPath() + " --no-such-flag")[1:]
-		code := run(t.Context(), args, streams{strings.NewReader(""), io.Discard, io.Discard})
+		code := New(Setup{In: strings.NewReader(""), Out: io.Discard, Err: io.Discard}).Run(t.Context(), args)
 		today = append(today, fmt.Sprintf("%s with a wrong flag: %d", c.CommandPath(), code))
 	}
 	promise.Keep(t, promisesDir+"exit-codes.txt", today)

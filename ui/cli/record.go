@@ -28,7 +28,7 @@ type recordOptions struct {
 	full   bool
 }
 
-func (a *app) record() *cobra.Command {
+func newRecordCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o recordOptions
 	c := &cobra.Command{
@@ -38,11 +38,11 @@ func (a *app) record() *cobra.Command {
 		Example: "galeratop record -o shop.gtr shop-prod\ngaleratop replay --since 14:30 shop.gtr",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
 		if o.output != "" && c.Flags().Changed("format") {
 			return usage("--format json prints lines and -o writes a recording: use only one of them")
 		}
-		return a.runRecord(ctx, f, o)
+		return runRecord(ctx, std, res, sessions, f, o)
 	})
 	connectFlags(c.Flags(), &f)
 	refreshFlag(c.Flags(), &f)
@@ -65,15 +65,17 @@ func redactorFor(t *config.Target) func(*model.Snapshot) *model.Snapshot {
 	return func(s *model.Snapshot) *model.Snapshot { return s }
 }
 
-func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (failed error) {
+func runRecord(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o recordOptions,
+) (failed error) {
 	if o.output != "" { // or else its output is the recording, of which nothing may be dropped
-		a.spoolOutput()
+		std.spoolOutput()
 	}
-	t, err := a.target(ctx, f)
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return err
 	}
-	write := json.NewEncoder(a.out).Encode
+	write := json.NewEncoder(std.out).Encode
 	keep := func(s *model.Snapshot) error { return write(s) }
 	if o.output != "" {
 		file := &recording{path: o.output, maxBytes: int64(o.maxMB) << 20, maxAge: o.maxAge}
@@ -83,7 +85,7 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 		defer func() { failed = cmp.Or(failed, file.Close()) }()
 		keep = file.add
 	}
-	col := a.watchingSession(t).Collector
+	col := sessions.watchingSession(std, t).Collector
 	if o.output != "" {
 		col.VaryTicks()
 	}

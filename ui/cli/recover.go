@@ -39,7 +39,7 @@ Nothing can be confirmed in advance: there is no flag for that.
 confirmation, 5 a question is open, 6 something is in progress or to be done by hand, 7 refused; 1 to 3 as elsewhere.
 Without it: 0 the cluster is complete, 1 left before that, 7 refused.`
 
-func (a *app) recover() *cobra.Command {
+func newRecoverCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o recoverOptions
 	c := &cobra.Command{
@@ -49,8 +49,8 @@ func (a *app) recover() *cobra.Command {
 		Example: "galeratop recover --ssh db1\ngaleratop recover --dry-run shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		return a.runRecover(ctx, f, o)
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runRecover(ctx, std, res, sessions, f, o)
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the next step and exit")
@@ -72,43 +72,48 @@ type recoverOptions struct {
 	copyDir            string
 }
 
-func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) error {
+func runRecover(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o recoverOptions,
+) error {
 	switch {
 	case o.json && !o.dry:
 		return usage("--format json or --json requires --dry-run")
 	case o.copyDir != "" && !path.IsAbs(o.copyDir):
 		return usage("--copy-dir needs an absolute path on the nodes' hosts")
-	case !o.dry && !a.onTerminal():
+	case !o.dry && !std.onTerminal():
 		return usage("recover asks before every step and needs a terminal; --dry-run prints the next step without one")
 	}
-	t, audit, err := a.procedureTarget(ctx, f)
+	t, audit, err := procedureTarget(ctx, res, sessions.state(), f)
 	if err != nil {
 		return err
 	}
 	t.Refresh = procedureRefresh / 2 // each step waits for a sample
-	return a.recoverTarget(ctx, t, hostsOf(t), o, audit)
+	return recoverTarget(ctx, std, sessions, t, hostsOf(t), o, audit)
 }
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
-func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts inventory.Hosts, o recoverOptions, audit *actions.Audit) error {
+func recoverTarget(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
+	o recoverOptions, audit *actions.Audit,
+) error {
 	hosts.CopyDir = strings.TrimRight(o.copyDir, "/")
 	supposes := o.dry && o.keep != nil
 	if supposes {
-		a.apart = a.state().partings.Scratch()
+		sessions.apart = sessions.state().partings.Scratch()
 	}
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil, 0)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, o.dry || o.keep != nil, 0)
 	if err != nil {
 		return err
 	}
 	defer stop()
 	w.Guide = &recovery.Assistant{Runner: w.Runner, Hosts: &hosts, Session: w.Runner.Options.Session}
 	if supposes {
-		if err := supposeKeep(a.apart, w.Runner.Latest(), o.keep); err != nil {
+		if err := supposeKeep(sessions.apart, w.Runner.Latest(), o.keep); err != nil {
 			return err
 		}
 	}
 	if o.dry {
-		return a.preview(w.Preview(ctx), o.json)
+		return preview(std, w.Preview(ctx), o.json)
 	}
 	w.Brief = !o.details
 	safe.Go(w.ReadInput)
@@ -121,12 +126,12 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts invento
 }
 
 // preview prints a step and returns the exit code for its kind.
-func (a *app) preview(m *steps.Move, asJSON bool) error {
+func preview(std *streams, m *steps.Move, asJSON bool) error {
 	write := walkthrough.WriteText
 	if asJSON {
 		write = walkthrough.WriteJSON
 	}
-	if err := write(a.out, m); err != nil {
+	if err := write(std.out, m); err != nil {
 		return err
 	}
 	if code := recoverCodes[m.Kind]; code != exitOK {

@@ -36,17 +36,18 @@ func TestRecoverAndRollingOnlyGuideBesideEachManager(t *testing.T) {
 			hosts := demoHosts(sim)
 			hosts.Manager = func(_ context.Context, n *model.Node) *model.Manager { return managed(n.Address).Manager }
 			var out bytes.Buffer
-			a := &app{streams: streams{in: strings.NewReader(""), out: &out, err: io.Discard}, dial: sim.Dial}
+			a := New(Setup{In: strings.NewReader(""), Out: &out, Err: io.Discard, Dial: sim.Dial})
 			seeds := `"` + strings.Join(sim.Addresses(), `", "`) + `"`
 			text := fmt.Sprintf("[clusters.shop]\nseeds = [%s]\nuser = %q\npassword = %q\n", seeds, sim.User(), sim.Password())
 			path := program.File(t, "config.toml", text)
-			target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
+			flags := config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true}
+			target, err := a.res.target(t.Context(), flags)
 			if err != nil {
 				t.Fatal(err)
 			}
 			audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 
-			err = a.rollTarget(t.Context(), target, hosts, rollingOptions{}, audit)
+			err = rollTarget(t.Context(), a.std, a.sessions, target, hosts, rollingOptions{}, audit)
 			restart := playbook.Commands(playbook.Restart, managed(sim.Addresses()[2]))[0].Line
 			if e, ok := errors.AsType[*exitError](err); !ok || e.code != exitRefused || !strings.Contains(out.String(), restart) {
 				t.Errorf("rolling under %s: %v\n%s", kind, err, &out)
@@ -59,7 +60,8 @@ func TestRecoverAndRollingOnlyGuideBesideEachManager(t *testing.T) {
 				time.Sleep(10 * time.Second)
 			}
 			out.Reset()
-			_ = a.recoverTarget(t.Context(), target, hosts, recoverOptions{dry: true, json: true}, audit)
+			o := recoverOptions{dry: true, json: true}
+			_ = recoverTarget(t.Context(), a.std, a.sessions, target, hosts, o, audit)
 			var m walkthrough.MoveJSON
 			err = json.Unmarshal(out.Bytes(), &m)
 			if err != nil || m.Situation != "election" || m.Kind != steps.Refused || m.Node != sim.Addresses()[1] || len(m.ByHand) == 0 {

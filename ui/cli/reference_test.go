@@ -13,7 +13,7 @@ import (
 )
 
 func TestReferenceOfCommandsAndFlags(t *testing.T) {
-	root := (&app{}).root()
+	root := testRoot()
 	var connection []flagRow
 	var table strings.Builder
 	for _, f := range flagRows(root) {

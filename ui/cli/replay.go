@@ -18,7 +18,7 @@ import (
 const replayHelp = `replay plays a recording of galeratop record in the console. All panes show what they showed then.
 - and + change the speed, @ goes to any time in it, and everything that was played can be rewound with [ and ].`
 
-func (a *app) replay() *cobra.Command {
+func newReplayCommand(std *streams, res *resolver) *cobra.Command {
 	var f config.Flags
 	var since timeFlag
 	var loop bool
@@ -29,7 +29,9 @@ func (a *app) replay() *cobra.Command {
 		Example: "galeratop replay --since 14:30 shop.gtr",
 		Args:    cobra.ExactArgs(1),
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runReplay(ctx, f, &since, loop) })
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runReplay(ctx, std, res, f, &since, loop)
+	})
 	screenFlags(c.Flags(), &f)
 	c.Flags().Var(&since, "since", sinceHelp)
 	releasedAs(c.Flags(), "since", "from")
@@ -37,8 +39,8 @@ func (a *app) replay() *cobra.Command {
 	return c
 }
 
-func (a *app) runReplay(ctx context.Context, f config.Flags, since *timeFlag, loop bool) error {
-	if err := a.needTerminal(); err != nil {
+func runReplay(ctx context.Context, std *streams, res *resolver, f config.Flags, since *timeFlag, loop bool) error {
+	if err := std.needTerminal(); err != nil {
 		return err
 	}
 	r, err := record.Open(f.Args[0])
@@ -55,7 +57,7 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, since *timeFlag, lo
 	if r.Damage != nil {
 		notice += "; " + r.Damage.Error()
 	}
-	t, err := a.settings()
+	t, err := res.settings()
 	if err != nil {
 		return err
 	}
@@ -68,8 +70,8 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, since *timeFlag, lo
 	defer stop()
 	safe.Go(func() { p.Run(ctx) })
 	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(backfillSpan) }
-	return a.console(ctx, p, consoleSetup{
-		state:    a.state(),
+	return runConsole(ctx, std, p, consoleSetup{
+		state:    openState(res.env),
 		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
 	})
 }

@@ -47,7 +47,7 @@ var reportFormats = map[string]func(*report.Report, io.Writer) error{
 	"html": (*report.Report).HTML, "md": (*report.Report).Markdown, "json": (*report.Report).JSON,
 }
 
-func (a *app) reportCommand() *cobra.Command {
+func newReportCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o reportOptions
 	var schemas []string
@@ -58,15 +58,15 @@ func (a *app) reportCommand() *cobra.Command {
 		Example: "galeratop report -o health.html shop-prod\ngaleratop report --since last-month.json -o health.html shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
 		if o.all {
-			worst, err := a.reportAll(ctx, c.Flags(), f, o, schemas)
+			worst, err := reportAll(ctx, std, res, c.Flags(), f, o, schemas)
 			if err != nil {
 				return &exitError{exitUnknown, err}
 			}
 			return exitWith(worst)
 		}
-		r, err := a.runReport(ctx, f, o, schemas)
+		r, err := runReport(ctx, std, res, sessions, f, o, schemas)
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
@@ -92,7 +92,10 @@ func (a *app) reportCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, schemas []string) (*report.Report, error) {
+func runReport(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o reportOptions,
+	schemas []string,
+) (*report.Report, error) {
 	format := cmp.Or(o.format, strings.TrimPrefix(filepath.Ext(o.output), "."), "md")
 	write := reportFormats[format]
 	if write == nil {
@@ -108,11 +111,11 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 	if err := checkWritable(o.output); err != nil {
 		return nil, usage("-o: %v", err)
 	}
-	t, err := a.target(ctx, f)
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return nil, err
 	}
-	r, err := a.gatherReport(ctx, t, o, schemas)
+	r, err := gatherReport(ctx, std, sessions, t, o, schemas)
 	if err != nil {
 		return nil, err
 	}
@@ -120,14 +123,16 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 		r.Compare(earlier)
 		addIncidents(ctx, t, r)
 	}
-	return r, a.writeReport(r, write, o.output)
+	return r, writeReport(std, r, write, o.output)
 }
 
 // gatherReport keeps polling the cluster while it reads the schemas: some findings take time to confirm.
-func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
+func gatherReport(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o reportOptions, schemas []string,
+) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := hostsOf(t)
-	col := a.session(t, hosts, readsAll).Collector
+	col := sessions.session(t, hosts, readsAll).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
@@ -139,7 +144,7 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 	if o.resume && !part.Resume() {
 		return nil, usage("--resume: no report of %s with these options was cancelled here in the last day", name)
 	}
-	progress := a.progress()
+	progress := std.progress()
 	found, err := survey(ctx, t.Driver, &hosts, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
 		progress.show(fmt.Sprintf("reading schema %d of %d: %s", done+1, all, name))
 	})
@@ -155,16 +160,16 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 		if err := part.Save(); err != nil {
 			text = "the progress cannot be saved: " + err.Error()
 		}
-		a.warn(text)
+		std.warn(text)
 	}
 	s = col.Confirm(ctx, s)
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
 	gather.Plans(ctx, inspector, s, found.Queries)
-	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, a.state().acks().Of(s))))
+	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, sessions.state().acks().Of(s))))
 	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
 	r.Limit(t.Limits)
-	a.warnOfUnmatched(t, r.Checked.Findings, func(id string) bool { return slices.Contains(report.CheckIDs(), id) })
+	warnOfUnmatched(std, t, r.Checked.Findings, func(id string) bool { return slices.Contains(report.CheckIDs(), id) })
 	return r, nil
 }
 
@@ -292,9 +297,9 @@ func checkWritable(name string) error {
 }
 
 // writeTo writes to a file, or to standard output if its name is "".
-func (a *app) writeTo(name string, write func(io.Writer) error) error {
+func (std *streams) writeTo(name string, write func(io.Writer) error) error {
 	if name == "" {
-		return write(a.out)
+		return write(std.out)
 	}
 	file, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -303,8 +308,8 @@ func (a *app) writeTo(name string, write func(io.Writer) error) error {
 	return errors.Join(write(file), file.Close())
 }
 
-func (a *app) writeReport(r *report.Report, write func(*report.Report, io.Writer) error, name string) error {
-	if err := a.writeTo(name, func(w io.Writer) error { return write(r, w) }); err != nil || name == "" {
+func writeReport(std *streams, r *report.Report, write func(*report.Report, io.Writer) error, name string) error {
+	if err := std.writeTo(name, func(w io.Writer) error { return write(r, w) }); err != nil || name == "" {
 		return err
 	}
 	var text strings.Builder
@@ -312,6 +317,6 @@ func (a *app) writeReport(r *report.Report, write func(*report.Report, io.Writer
 	for i, t := range r.First() {
 		fmt.Fprintf(&text, "  %d. %s: %s\n", i+1, t.Level, t.Heading())
 	}
-	_, err := io.WriteString(a.out, text.String())
+	_, err := io.WriteString(std.out, text.String())
 	return err
 }

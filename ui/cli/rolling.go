@@ -62,7 +62,7 @@ func (o *rollingOptions) validate(given func(flag string) bool) error {
 	return nil
 }
 
-func (a *app) rolling() *cobra.Command {
+func newRollingCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o rollingOptions
 	c := &cobra.Command{
@@ -72,11 +72,11 @@ func (a *app) rolling() *cobra.Command {
 		Example: "galeratop rolling --dry-run shop-prod\ngaleratop rolling --upgrade shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
 		if err := o.validate(c.Flags().Changed); err != nil {
 			return err
 		}
-		return a.runRolling(ctx, f, o)
+		return runRolling(ctx, std, res, sessions, f, o)
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the order and the first step, and change nothing")
@@ -90,27 +90,32 @@ func (a *app) rolling() *cobra.Command {
 	return c
 }
 
-func (a *app) runRolling(ctx context.Context, f config.Flags, o rollingOptions) error {
+func runRolling(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o rollingOptions,
+) error {
 	asks := !o.dry && o.stoppable == ""
-	if asks && !a.onTerminal() {
+	if asks && !std.onTerminal() {
 		return usage("rolling asks for the cluster's name and needs a terminal; --dry-run prints the first step without one")
 	}
-	t, audit, err := a.procedureTarget(ctx, f)
+	t, audit, err := procedureTarget(ctx, res, sessions.state(), f)
 	if err != nil {
 		return err
 	}
-	return a.rollTarget(ctx, t, hostsOf(t), o, audit)
+	return rollTarget(ctx, std, sessions, t, hostsOf(t), o, audit)
 }
 
 // rollTarget guides the operator through a rolling restart.
-func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts inventory.Hosts, o rollingOptions, audit *actions.Audit) error {
+func rollTarget(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
+	o rollingOptions, audit *actions.Audit,
+) error {
 	if o.stoppable != "" {
-		return a.awaitStoppable(ctx, t, hosts, o, audit)
+		return awaitStoppable(ctx, std, sessions, t, hosts, o, audit)
 	}
 	if o.dry {
 		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	}
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, withLinks)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
 	if err != nil {
 		return err
 	}

@@ -61,8 +61,8 @@ func rollWith(
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	out.Input = hands
-	a := &app{streams: streams{in: in, out: out, err: io.Discard}, dial: sim.Dial}
-	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
+	a := New(Setup{In: in, Out: out, Err: io.Discard, Dial: sim.Dial})
+	target, err := a.res.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func rollWith(
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	if out.InterruptAt != nil {
-		a.signals = make(chan os.Signal, 2)
+		a.std.signals = make(chan os.Signal, 2)
 		out.Interrupt = func() {
 			sent := os.Interrupt
 			if out.Meanwhile != nil {
@@ -80,11 +80,11 @@ func rollWith(
 			}
 			if sent != nil {
 				cancel()
-				a.signals <- sent
+				a.std.signals <- sent
 			}
 		}
 	}
-	err = a.rollTarget(ctx, target, hosts, o, audit)
+	err = rollTarget(ctx, a.std, a.sessions, target, hosts, o, audit)
 	return out.String(), err
 }
 

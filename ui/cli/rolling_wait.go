@@ -21,15 +21,16 @@ const (
 
 // awaitStoppable returns nil only once the node may be stopped. The timeout includes connecting, so that a caller knows
 // the latest moment of a yes.
-func (a *app) awaitStoppable(
-	ctx context.Context, t *config.Target, hosts inventory.Hosts, o rollingOptions, audit *actions.Audit,
+func awaitStoppable(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
+	o rollingOptions, audit *actions.Audit,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
 	audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	const unread = "not all members have been read yet"
 	why := unread
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, withLinks)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
 	if err != nil && ctx.Err() != nil {
 		return notStoppable(ctx, o, why)
 	}

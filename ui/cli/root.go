@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
-// root runs the live console and is the parent of all other commands.
-func (a *app) root() *cobra.Command {
+// newRootCommand returns the command that runs the live console, and is the parent of all other commands.
+func newRootCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var wait bool
 	root := &cobra.Command{
@@ -29,37 +29,46 @@ func (a *app) root() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		return a.live(ctx, f, wait)
+	root.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runLive(ctx, std, res, sessions, f, wait)
 	})
 	// -h is --host, as in the mysql client, so help uses -?.
 	root.PersistentFlags().BoolP("help", "?", false, "show this help")
 	connectFlags(root.Flags(), &f)
 	screenFlags(root.Flags(), &f)
 	root.Flags().BoolVar(&wait, "wait", false, "start the console even if no server answers yet")
-	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.reportCommand(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
-	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man(), a.ddl(), a.explain(), a.fleet())
-	root.AddCommand(a.top(), a.writes(), a.salvage())
+	root.AddCommand(newDemoCommand(std, res.env, sessions), newReplayCommand(std, res), newFleetCommand(std, res))
+	root.AddCommand(newConfigCommand(std, res.env), newAcceptCommand(std, res.env), newForgetCommand(std, res.env))
+	root.AddCommand(newManCommand(std))
+	for _, newCommand := range []func(*streams, *resolver, sessionBuilder) *cobra.Command{
+		newCheckCommand, newRecordCommand, newBundleCommand, newReportCommand, newEqualCommand, newVerifyCommand,
+		newPreflightCommand, newRecoverCommand, newRollingCommand, newDoctorCommand, newLogsCommand, newServeCommand,
+		newDDLCommand, newExplainCommand, newTopCommand, newWritesCommand, newSalvageCommand,
+	} {
+		root.AddCommand(newCommand(std, res, sessions))
+	}
 	addHelp(root)
-	a.addCompletions(root)
-	a.suggestCommands(root, &f, net.DefaultResolver.LookupHost)
+	addCompletions(res.env, root)
+	suggestCommands(res.env, root, &f, net.DefaultResolver.LookupHost)
 	return root
 }
 
-func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
-	if err := a.needTerminal(); err != nil {
+func runLive(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, wait bool,
+) error {
+	if err := std.needTerminal(); err != nil {
 		return err
 	}
-	t, err := a.target(ctx, f)
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return err
 	}
-	s := a.session(t, hostsOf(t), readsAll)
+	s := sessions.session(t, hostsOf(t), readsAll)
 	if err := s.start(ctx, wait); err != nil {
 		return err
 	}
 	defer s.stop()
-	return a.console(ctx, s.Collector, liveSetup(s))
+	return runConsole(ctx, std, s.Collector, liveSetup(s))
 }
 
 // liveSetup configures the console of a real cluster.

@@ -20,8 +20,8 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
-// accept allows the password to be sent to a node that is known only through other servers.
-func (a *app) accept() *cobra.Command {
+// newAcceptCommand allows the password to be sent to a node that is known only through other servers.
+func newAcceptCommand(std *streams, env config.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "accept NODE...",
 		Short: "Let galeratop log in to a member or a replica that is yours",
@@ -32,11 +32,12 @@ func (a *app) accept() *cobra.Command {
 		Example: "galeratop accept 10.0.0.14:3306\ngaleratop accept db4.shop",
 		Args:    cobra.MinimumNArgs(1),
 	}
-	return a.rosterCommand(c, roster.Clusters.Accept, "is accepted; running consoles connect to it within a minute")
+	return rosterCommand(std, env, c, roster.Clusters.Accept,
+		"is accepted; running consoles connect to it within a minute")
 }
 
-// forget stops a decommissioned node from being reported as missing.
-func (a *app) forget() *cobra.Command {
+// newForgetCommand stops a decommissioned node from being reported as missing.
+func newForgetCommand(std *streams, env config.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "forget [NODE...]",
 		Short: "List the remembered nodes, or forget one that is gone",
@@ -48,26 +49,26 @@ func (a *app) forget() *cobra.Command {
 		Example: "galeratop forget db4.shop\ngaleratop forget --cluster shop 10.0.0.14",
 		Args:    cobra.ArbitraryArgs,
 	}
-	return a.rosterCommand(c, roster.Clusters.Forget, "is forgotten; a member counts again if it rejoins")
+	return rosterCommand(std, env, c, roster.Clusters.Forget, "is forgotten; a member counts again if it rejoins")
 }
 
 // rosterEdit changes the nodes that have a name, and returns them and the names of their clusters.
 type rosterEdit func(c roster.Clusters, name, cluster string, now time.Time) ([]roster.Node, []string, error)
 
 // rosterCommand makes c apply edit to each node in its arguments, or list the roster if there are none.
-func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *cobra.Command {
+func rosterCommand(std *streams, env config.Env, c *cobra.Command, edit rosterEdit, outcome string) *cobra.Command {
 	var cluster string
 	c.Flags().StringVar(&cluster, "cluster", "", "wsrep_cluster_name, if several clusters have such a node")
-	c.RunE = a.command(func(ctx context.Context, names []string) error {
-		file := a.state().roster()
+	c.RunE = command(func(ctx context.Context, names []string) error {
+		file := openState(env).roster()
 		if len(names) == 0 {
-			return a.listRemembered(file, cluster)
+			return listRemembered(std, file, cluster)
 		}
 		if slices.ContainsFunc(names, config.MayHoldPassword) {
 			return usage("give a node's name or HOST:PORT, not a URL")
 		}
 		for _, name := range names {
-			if err := a.editRoster(ctx, file, edit, name, cluster, outcome); err != nil {
+			if err := editRoster(ctx, std, file, edit, name, cluster, outcome); err != nil {
 				return err
 			}
 		}
@@ -106,7 +107,9 @@ func resolveMember(ctx context.Context, lookup hostLookup, clusters roster.Clust
 	return "", sharedName(name, found)
 }
 
-func (a *app) editRoster(ctx context.Context, file roster.File, edit rosterEdit, name, cluster, outcome string) error {
+func editRoster(
+	ctx context.Context, std *streams, file roster.File, edit rosterEdit, name, cluster, outcome string,
+) error {
 	var (
 		known  roster.Clusters
 		marked []roster.Node
@@ -143,7 +146,7 @@ func (a *app) editRoster(ctx context.Context, file roster.File, edit rosterEdit,
 		of = "" // not a real cluster name
 	}
 	for i := range marked {
-		_, _ = fmt.Fprintln(a.out, nodeLabel(&marked[i])+of+" "+outcome)
+		_, _ = fmt.Fprintln(std.out, nodeLabel(&marked[i])+of+" "+outcome)
 	}
 	return nil
 }
@@ -160,12 +163,12 @@ func nodeLabel(n *roster.Node) string {
 	return model.Printable(n.Name+" at "+n.Address, 200)
 }
 
-func (a *app) listRemembered(file roster.File, cluster string) error {
+func listRemembered(std *streams, file roster.File, cluster string) error {
 	clusters, err := file.Read()
 	if err != nil {
 		return err
 	}
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(std.out, 0, 0, 2, ' ', 0)
 	for i := range clusters {
 		if cluster != "" && clusters[i].Name != cluster {
 			continue

@@ -47,7 +47,7 @@ type salvageOptions struct {
 	dismiss     bool
 }
 
-func (a *app) salvage() *cobra.Command {
+func newSalvageCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o salvageOptions
 	c := &cobra.Command{
@@ -58,7 +58,9 @@ func (a *app) salvage() *cobra.Command {
 			"galeratop salvage --lost db3/galera.cache --kept db1/galera.cache --ssh db1",
 		Args: cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runSalvage(ctx, f, &o) })
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runSalvage(ctx, std, res, sessions, f, &o)
+	})
 	c.Flags().StringVarP(&o.output, "output", "o", "", "the new `folder` for the files (default salvage-DATE-TIME)")
 	c.Flags().StringVar(&o.rules, "rules", "", "apply the rules in this `file`: a rules.toml that you have reviewed")
 	c.Flags().StringArrayVar(&o.lost, "lost", nil, "`path` of a copy of the losing side's gcache or data directory")
@@ -75,17 +77,19 @@ func (a *app) salvage() *cobra.Command {
 	return c
 }
 
-func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions) error {
+func runSalvage(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *salvageOptions,
+) error {
 	if o.dismiss {
-		return a.dismissLosses(ctx, f)
+		return dismissLosses(ctx, std, res, sessions, f)
 	}
-	saved, err := a.readSaved(ctx, f, o)
+	saved, err := readSaved(ctx, std, res, sessions, f, o)
 	if saved == nil {
 		return err
 	}
 	// The work takes no context, so an interrupt leaves it behind.
 	done := make(chan error, 1)
-	safe.Go(func() { done <- a.writeSalvage(saved, o) })
+	safe.Go(func() { done <- writeSalvage(std, res, saved, o) })
 	select {
 	case err := <-done:
 		return err
@@ -95,28 +99,31 @@ func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions)
 }
 
 // readSaved returns nil without an error if nothing is left to do.
-func (a *app) readSaved(ctx context.Context, f config.Flags, o *salvageOptions) (saved *salvage.Saved, err error) {
+func readSaved(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *salvageOptions,
+) (saved *salvage.Saved, err error) {
 	var named []string
-	for o.lost == nil && len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
+	for o.lost == nil && len(f.Args) > 0 &&
+		namesFiles(res.env, &config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
 		named, f.Args = append(named, f.Args[0]), f.Args[1:]
 	}
-	store := a.state().partings
+	store := sessions.state().partings
 	_ = store.Err() // it reads the record; without that, the files of this machine are still found
 	var t *config.Target
 	var s *model.Snapshot
 	if namesServers(&f) {
-		if t, err = a.target(ctx, f); err != nil {
+		if t, err = res.target(ctx, f); err != nil {
 			return nil, err
 		}
-		if s, err = a.trackLosses(ctx, t); err != nil {
+		if s, err = trackLosses(ctx, std, sessions, t); err != nil {
 			return nil, err
 		}
 	}
 	wantsFiles := named != nil || o.lost != nil || cmp.Or(o.output, o.rules) != ""
-	if !wantsFiles && s != nil && a.reportEnded(store.Losses(s)) {
+	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
 		return nil, nil
 	}
-	if saved, err = a.lostWrites(ctx, named, store.Losses(s), o); err != nil {
+	if saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
 		return nil, usage("%w", err)
 	}
 	if s != nil {
@@ -127,7 +134,7 @@ func (a *app) readSaved(ctx context.Context, f config.Flags, o *salvageOptions) 
 	return saved, nil
 }
 
-func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
+func writeSalvage(std *streams, res *resolver, saved *salvage.Saved, o *salvageOptions) error {
 	study := salvage.NewStudy(saved)
 	rules, err := readRules(study, o.rules)
 	if err != nil {
@@ -135,7 +142,7 @@ func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
 	}
 	result := salvage.Result{
 		Dir:  cmp.Or(o.output, time.Now().Format("salvage-20060102-150405")),
-		Plan: study.NewPlan(rules, o.despiteGaps), Private: a.private(),
+		Plan: study.NewPlan(rules, o.despiteGaps), Private: res.private(),
 	}
 	if !result.Private && !saved.MySQL {
 		result.Proposal = study.Propose(o.despiteGaps, rules...)
@@ -143,7 +150,7 @@ func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
 	if err := result.Write(); err != nil {
 		return usage("%w; name a new folder with --output", err)
 	}
-	_, err = io.WriteString(a.out, result.Report(a.columns()))
+	_, err = io.WriteString(std.out, result.Report(std.columns()))
 	return err
 }
 
@@ -163,13 +170,13 @@ func readRules(study *salvage.Study, path string) (salvage.Rules, error) {
 }
 
 // lostWrites starts from the first file that is named, or else from the newest open loss, or else from the newest file.
-func (a *app) lostWrites(
-	ctx context.Context, named []string, losses []model.LostWrites, o *salvageOptions,
+func lostWrites(
+	ctx context.Context, std *streams, state stateDir, named []string, losses []model.LostWrites, o *salvageOptions,
 ) (*salvage.Saved, error) {
 	if o.lost != nil {
 		return compareCopies(ctx, o)
 	}
-	dir := salvage.Dir(a.state().path)
+	dir := salvage.Dir(state.path)
 	own := salvage.Files(dir)
 	slices.Reverse(own)
 	open, elsewhere := findSaved(losses, slices.Concat(named, own))
@@ -177,7 +184,7 @@ func (a *app) lostWrites(
 		return nil, errors.New(strings.Join(elsewhere, "; ") + ". Get a copy, and name it, or use --lost and --kept")
 	}
 	for _, line := range elsewhere {
-		a.warn("not included: " + line)
+		std.warn("not included: " + line)
 	}
 	var paths []string
 	for _, path := range slices.Concat(named, open, own) {
@@ -193,7 +200,7 @@ func (a *app) lostWrites(
 	case slices.Contains(named, unrelated[0]):
 		return nil, errors.New(unrelated[0] + " has another side or split than " + paths[0] + ": salvage each by itself")
 	case named == nil:
-		a.warn("reading the newest split; for another side or split, name its file: " + humanize.Some(unrelated))
+		std.warn("reading the newest split; for another side or split, name its file: " + humanize.Some(unrelated))
 	}
 	return saved, err
 }
@@ -211,12 +218,14 @@ func compareCopies(ctx context.Context, o *salvageOptions) (*salvage.Saved, erro
 	return &salvage.Saved{Lost: both[0], Kept: both[1]}, nil
 }
 
-func (a *app) defineTables(ctx context.Context, f *config.Flags, saved *salvage.Saved) error {
-	t, err := a.target(ctx, *f)
+func defineTables(
+	ctx context.Context, res *resolver, sessions sessionBuilder, f *config.Flags, saved *salvage.Saved,
+) error {
+	t, err := res.target(ctx, *f)
 	if err != nil {
 		return err
 	}
-	s, stop, err := start(ctx, a.quietCollector(t), t, false)
+	s, stop, err := start(ctx, sessions.quietCollector(t), t, false)
 	if err != nil {
 		return err
 	}

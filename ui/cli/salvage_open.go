@@ -17,21 +17,23 @@ import (
 )
 
 // trackLosses learns from hosts and servers what has become of the lost writes, and tells colleagues of a restore.
-func (a *app) trackLosses(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
-	col := a.quietCollector(t)
+func trackLosses(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target,
+) (*model.Snapshot, error) {
+	col := sessions.quietCollector(t)
 	col.Demand(model.SubjectVariables)
 	first, stop, err := start(ctx, col, t, false)
 	if err != nil {
 		return nil, err
 	}
-	s, hosts, store := awaitMembers(ctx, col, first), hostsOf(t), a.state().partings
+	s, hosts, store := awaitMembers(ctx, col, first), hostsOf(t), sessions.state().partings
 	stop()
 	err = salvage.Tracker{Store: store, Hosts: &hosts, Driver: t.Driver}.Refresh(ctx, s)
 	if !t.ReadOnly {
 		err = errors.Join(err, hosts.NoteEnds(ctx, s.Members().Nodes, store.Losses(s)))
 	}
 	if err != nil {
-		a.warn(model.Printable(err.Error(), 500))
+		std.warn(model.Printable(err.Error(), 500))
 	}
 	return s, nil
 }
@@ -75,28 +77,28 @@ func describeLoss(l *model.LostWrites) string {
 }
 
 // reportEnded says so, and returns true, if there were losses and none is open.
-func (a *app) reportEnded(losses []model.LostWrites) bool {
+func reportEnded(std *streams, losses []model.LostWrites) bool {
 	if len(losses) == 0 || slices.ContainsFunc(losses, func(l model.LostWrites) bool { return l.End == nil }) {
 		return false
 	}
 	var out strings.Builder
 	for i := range losses {
-		out.WriteString(humanize.Hanging("", describeLoss(&losses[i])+".", a.columns()))
+		out.WriteString(humanize.Hanging("", describeLoss(&losses[i])+".", std.columns()))
 	}
-	_, _ = fmt.Fprintln(a.out, out.String()+"No lost writes are open. For the files all the same, add --output.")
+	_, _ = fmt.Fprintln(std.out, out.String()+"No lost writes are open. For the files all the same, add --output.")
 	return true
 }
 
 // dismissLosses ends the warning of lost writes for everybody, once the person has typed the cluster's name.
-func (a *app) dismissLosses(ctx context.Context, f config.Flags) error {
-	if !a.onTerminal() {
+func dismissLosses(ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags) error {
+	if !std.onTerminal() {
 		return usage("--dismiss asks for the cluster's name and needs a terminal")
 	}
-	t, audit, err := a.procedureTarget(ctx, f)
+	t, audit, err := procedureTarget(ctx, res, sessions.state(), f)
 	if err != nil {
 		return err
 	}
-	w, stop, err := a.startWalkthrough(ctx, t, hostsOf(t), audit, true, 0)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hostsOf(t), audit, true, 0)
 	if err != nil {
 		return err
 	}

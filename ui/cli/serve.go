@@ -36,7 +36,7 @@ type serveOptions struct {
 	nodePorts []string
 }
 
-func (a *app) serve() *cobra.Command {
+func newServeCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o serveOptions
 	c := &cobra.Command{
@@ -46,7 +46,7 @@ func (a *app) serve() *cobra.Command {
 		Example: "galeratop serve shop-prod\ngaleratop serve --listen 10.0.0.11:9567 --node-port db1=9200 shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runServe(ctx, f, o) })
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error { return runServe(ctx, std, res, sessions, f, o) })
 	fs := c.Flags()
 	connectFlags(fs, &f)
 	fs.StringVar(&o.listen, "listen", "127.0.0.1:9567", "where to answer, [HOST:]PORT; without a host, on loopback")
@@ -60,12 +60,14 @@ func (a *app) serve() *cobra.Command {
 	return c
 }
 
-func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) error {
+func runServe(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o serveOptions,
+) error {
 	if least := 2 * slowestServeRefresh; o.MaxLag != 0 && o.MaxLag < least {
 		return usage("--max-lag %v: use at least %v, or 0 for no limit", o.MaxLag, least)
 	}
-	a.spoolOutput()
-	t, err := a.target(ctx, f)
+	std.spoolOutput()
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return err
 	}
@@ -73,9 +75,9 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	if err != nil {
 		return usage("%v", err)
 	}
-	o.Log, o.Memory.Path, o.Apart = a.out, a.clusterFile("writer-", t), a.state().partings
+	o.Log, o.Memory.Path, o.Apart = std.out, sessions.state().clusterFile("writer-", t), sessions.state().partings
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
-	on := a.watchingSession(t)
+	on := sessions.watchingSession(std, t)
 	col := on.Collector
 	o.Paging = func() pager.Policy { return on.settings().Policy }
 	col.Demand(model.SubjectLiveVariables)
@@ -91,8 +93,8 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 }
 
 // clusterFile returns the path of a cluster's file in the state directory, or "".
-func (a *app) clusterFile(prefix string, t *config.Target) string {
-	dir := a.state().path
+func (d stateDir) clusterFile(prefix string, t *config.Target) string {
+	dir := d.path
 	if dir == "" {
 		return ""
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/collector/source/backups"
 	"github.com/galeratop/galeratop/collector/source/checks"
+	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
 	"github.com/galeratop/galeratop/ui/pager"
@@ -50,7 +51,17 @@ const (
 	readsAll                        // for every command that gives a verdict
 )
 
-func (a *app) newSession(t *config.Target, hosts inventory.Hosts, o collector.Options, reads hostReads) *session {
+// sessionBuilder makes the sessions and collectors of a run.
+type sessionBuilder struct {
+	state    func() stateDir      // opens the directory on its first call
+	apart    *splitbrain.Store    // of a dry run; nil for that of the state directory
+	inFleet  bool                 // it serves one cluster of several
+	onMember func(address string) // set in a fleet; see collector.Options
+}
+
+func (a sessionBuilder) newSession(
+	t *config.Target, hosts inventory.Hosts, o collector.Options, reads hostReads,
+) *session {
 	if hosts.Known() || hosts.Manager != nil {
 		o.Manager = hosts.ManagerOf
 	}
@@ -86,16 +97,18 @@ func (a *app) newSession(t *config.Target, hosts inventory.Hosts, o collector.Op
 	}
 }
 
-func (a *app) session(t *config.Target, hosts inventory.Hosts, reads hostReads) *session {
+func (a sessionBuilder) session(t *config.Target, hosts inventory.Hosts, reads hostReads) *session {
 	return a.sessionTelling(t, hosts, reads, func(string) {}) // a line would break the screen, or a check's output
 }
 
 // watchingSession is for a command that runs for months, and says on standard error what it has read again.
-func (a *app) watchingSession(t *config.Target) *session {
-	return a.sessionTelling(t, hostsOf(t), readsAll, func(text string) { a.warn(model.Printable(text, 500)) })
+func (a sessionBuilder) watchingSession(std *streams, t *config.Target) *session {
+	return a.sessionTelling(t, hostsOf(t), readsAll, func(text string) { std.warn(model.Printable(text, 500)) })
 }
 
-func (a *app) sessionTelling(t *config.Target, hosts inventory.Hosts, reads hostReads, tell func(string)) *session {
+func (a sessionBuilder) sessionTelling(
+	t *config.Target, hosts inventory.Hosts, reads hostReads, tell func(string),
+) *session {
 	o, settings := a.collectorOptions(t, hosts), t.Follow(tell)
 	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
 	o.LimitsNow = func() model.Limits { return settings().Limits }
@@ -104,7 +117,7 @@ func (a *app) sessionTelling(t *config.Target, hosts inventory.Hosts, reads host
 	return s
 }
 
-func (a *app) collectorOptions(t *config.Target, hosts inventory.Hosts) collector.Options {
+func (a sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts) collector.Options {
 	backups := backups.Sources{
 		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups,
 		Expected: t.BackupMaxAge > 0,
@@ -151,10 +164,11 @@ func (s *session) runner(audit *actions.Audit) *actions.Runner {
 const closeLimit = actions.ApplyTimeout + 5*time.Second
 
 // closeRunner ends the actions that still run. The error says, in several lines, what is left of them.
-func (a *app) closeRunner(ctx context.Context, r *actions.Runner) error {
+func closeRunner(ctx context.Context, std *streams, r *actions.Runner) error {
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 	defer cancel()
-	notice := time.AfterFunc(time.Second, func() { a.warn("waiting up to " + closeLimit.String() + " for a step to end") })
+	text := "waiting up to " + closeLimit.String() + " for a step to end"
+	notice := time.AfterFunc(time.Second, func() { std.warn(text) })
 	defer notice.Stop()
 	return r.Close(limited)
 }

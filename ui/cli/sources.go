@@ -19,8 +19,8 @@ import (
 var fileName = regexp.MustCompile(`/|^-$|\.(log|txt|gtr|gtw|jsonl?|gz|bz2|zst|xz|cache)([.-]\d+)?$`)
 
 // namesFiles reports whether the arguments are files, rather than hosts or a cluster.
-func (a *app) namesFiles(f *config.Flags) bool {
-	if f.Kube != "" || f.SSH || a.namesCluster(f) {
+func namesFiles(env config.Env, f *config.Flags) bool {
+	if f.Kube != "" || f.SSH || namesCluster(env, f) {
 		return false
 	}
 	return slices.ContainsFunc(f.Args, func(argument string) bool {
@@ -33,14 +33,14 @@ func (a *app) namesFiles(f *config.Flags) bool {
 }
 
 // quietCollector returns a collector that reads no logs.
-func (a *app) quietCollector(t *config.Target) *collector.Collector {
+func (a sessionBuilder) quietCollector(t *config.Target) *collector.Collector {
 	o := a.collectorOptions(t, inventory.Hosts{})
 	o.Identify = identifier(t, hostsOf(t))
 	return a.newSession(t, inventory.Hosts{}, o, readsLogs).Collector
 }
 
 // membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.
-func (a *app) membersWithHosts(
+func (a sessionBuilder) membersWithHosts(
 	ctx context.Context, t *config.Target, files string,
 ) (*inventory.Hosts, *model.Snapshot, error) {
 	hosts := hostsOf(t)
@@ -52,7 +52,7 @@ func (a *app) membersWithHosts(
 	return &hosts, s, err
 }
 
-func (a *app) findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
+func (a sessionBuilder) findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	col := a.quietCollector(t)
 	col.Demand(model.SubjectVariables)
 	first, stop, err := start(ctx, col, t, true)

@@ -25,7 +25,7 @@ import (
 
 // openSSH logs in to the target's hosts, and puts all questions that this takes. The logins last until the command
 // ends.
-func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) error {
+func (res *resolver) openSSH(ctx context.Context, t *config.Target, attended bool) error {
 	var askPerson tunnel.Ask
 	if attended {
 		askPerson = func(question string, secret bool) (string, error) { return askAtTerminal(ctx, question, secret) }
@@ -38,7 +38,7 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 	if err != nil {
 		return err
 	}
-	a.cleanups = append(a.cleanups, logins.Close)
+	res.cleanups = append(res.cleanups, logins.Close)
 	var names []string
 	for _, seed := range t.Seeds {
 		names = append(names, t.HostOf(seed))
@@ -54,7 +54,7 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 	}
 	for _, name := range t.Site.Entered() {
 		if err := remote.NoRoot(ctx, t.Site.Way, name); err != nil && t.User == "" {
-			a.warn("warning: no shell as root on " + name + ": " + err.Error())
+			res.std.warn("warning: no shell as root on " + name + ": " + err.Error())
 		}
 	}
 	if attended && t.Origin("password") == "" && refusesLogin(ctx, t) {

@@ -18,21 +18,9 @@ type stateDir struct {
 	partings *splitbrain.Store
 }
 
-// env returns the environment that decides on the configuration and the state directory.
-func (a *app) env() config.Env {
-	if a.environment == nil {
-		return config.OSEnv()
-	}
-	return *a.environment
-}
-
-func (a *app) state() stateDir {
-	a.opening.Do(func() {
-		env := a.env()
-		a.opened.path = statefile.DirOf(env.Get("XDG_STATE_HOME"), env.Home)
-		a.opened.partings = splitbrain.New(a.opened.file(statefile.Partings))
-	})
-	return a.opened
+func openState(env config.Env) stateDir {
+	path := statefile.DirOf(env.Get("XDG_STATE_HOME"), env.Home)
+	return stateDir{path: path, partings: splitbrain.New(statefile.In(path, statefile.Partings))}
 }
 
 func (d stateDir) file(name string) string { return statefile.In(d.path, name) }

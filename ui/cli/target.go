@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,22 +20,34 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
+type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// resolver turns flags into a target, and remembers what it has opened on the way there.
+type resolver struct {
+	std      *streams   // for warnings and the password
+	env      config.Env // decides on the configuration
+	dial     dialFunc   // nil except in tests
+	cleanups []func()   // run when the command has finished
+	// settings returns the command's target once that is resolved, and until then the global settings.
+	settings func() (*config.Target, error)
+}
+
 // target resolves the flags, prints warnings, and prompts for the password if needed.
-func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error) {
-	t, err := config.Resolve(ctx, f, a.env())
+func (res *resolver) target(ctx context.Context, f config.Flags) (*config.Target, error) {
+	t, err := config.Resolve(ctx, f, res.env)
 	if err != nil {
 		return nil, err
 	}
-	a.settings = func() (*config.Target, error) { return t, nil }
-	t.Dial = a.dial
+	res.settings = func() (*config.Target, error) { return t, nil }
+	t.Dial = res.dial
 	for _, w := range t.Warnings {
-		a.warn("warning: " + model.Printable(w, 500))
+		res.std.warn("warning: " + model.Printable(w, 500))
 	}
 	if t.NeedsPassword() {
-		if mayBePassword(&f, t) && terminalOf(a.in) != nil {
-			a.warn("the word after -p is taken for a host; -pPASSWORD takes no space")
+		if mayBePassword(&f, t) && terminalOf(res.std.in) != nil {
+			res.std.warn("the word after -p is taken for a host; -pPASSWORD takes no space")
 		}
-		password, err := a.askPassword()
+		password, err := res.std.askPassword()
 		if err != nil {
 			return nil, err
 		}
@@ -43,7 +56,7 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 		}
 		t.SetPassword(password)
 	}
-	if err := a.openWays(ctx, t, terminalOf(a.in) != nil); err != nil {
+	if err := res.openWays(ctx, t, terminalOf(res.std.in) != nil); err != nil {
 		return nil, err
 	}
 	useOwnHost(ctx, t)
@@ -51,15 +64,15 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 }
 
 // openWays opens what leads to the target's servers. With ask, the terminal may be used.
-func (a *app) openWays(ctx context.Context, t *config.Target, ask bool) error {
-	if err := cmp.Or(a.openTunnel(ctx, t, ask), a.openKube(ctx, t)); err != nil || t.SSH == nil {
+func (res *resolver) openWays(ctx context.Context, t *config.Target, ask bool) error {
+	if err := cmp.Or(res.openTunnel(ctx, t, ask), res.openKube(ctx, t)); err != nil || t.SSH == nil {
 		return err
 	}
-	return a.openSSH(ctx, t, ask)
+	return res.openSSH(ctx, t, ask)
 }
 
 // openTunnel logs in to the target's bastion, if it has one. The login lasts until the command ends.
-func (a *app) openTunnel(ctx context.Context, t *config.Target, ask bool) error {
+func (res *resolver) openTunnel(ctx context.Context, t *config.Target, ask bool) error {
 	if t.Via == "" {
 		return nil
 	}
@@ -67,7 +80,7 @@ func (a *app) openTunnel(ctx context.Context, t *config.Target, ask bool) error 
 	if err != nil {
 		return noAnswer("%w", err)
 	}
-	a.cleanups = append(a.cleanups, stop)
+	res.cleanups = append(res.cleanups, stop)
 	return nil
 }
 
@@ -89,15 +102,15 @@ func spaceAfterPassword(f *config.Flags, t *config.Target, typed string) error {
 	return nil
 }
 
-func (a *app) askPassword() (string, error) {
-	in := terminalOf(a.in)
+func (std *streams) askPassword() (string, error) {
+	in := terminalOf(std.in)
 	if in == nil {
 		return "", usage("-p needs a terminal to ask for the password; use an option file, MYSQL_PWD or -pPASSWORD without a space")
 	}
 	defer disableEcho(in.Fd())()
-	_, _ = fmt.Fprint(a.streams.err, "Enter password: ")
+	_, _ = fmt.Fprint(std.err, "Enter password: ")
 	password, err := term.ReadPassword(in.Fd())
-	_, _ = fmt.Fprintln(a.streams.err)
+	_, _ = fmt.Fprintln(std.err)
 	if err != nil {
 		return "", usage("cannot read the password: %v", err)
 	}

@@ -20,7 +20,7 @@ func terminalOf(stream any) *os.File {
 }
 
 // onTerminal reports whether both stdin and stdout are terminals.
-func (a *app) onTerminal() bool { return terminalOf(a.in) != nil && terminalOf(a.out) != nil }
+func (std *streams) onTerminal() bool { return terminalOf(std.in) != nil && terminalOf(std.out) != nil }
 
 // disableEcho turns echo off until restore is called. Call it before printing the prompt, or the start of a pasted
 // password would be visible.
@@ -41,7 +41,7 @@ type progressLine struct {
 	last time.Time
 }
 
-func (a *app) progress() *progressLine { return &progressLine{out: terminalOf(a.streams.err)} }
+func (std *streams) progress() *progressLine { return &progressLine{out: terminalOf(std.err)} }
 
 func (p *progressLine) show(text string) {
 	if p.out == nil || time.Since(p.last) < 250*time.Millisecond {

@@ -33,7 +33,7 @@ type topOptions struct {
 	slowLog               bool
 }
 
-func (a *app) top() *cobra.Command {
+func newTopCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	o := topOptions{zone: zoneFlag{time.Local}}
 	c := &cobra.Command{
@@ -45,7 +45,7 @@ func (a *app) top() *cobra.Command {
 			"galeratop top --compare 14:30 slow.log slow.log.1.gz",
 		Args: cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runTop(ctx, f, &o) })
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error { return runTop(ctx, std, res, sessions, f, &o) })
 	c.Flags().DurationVar(&o.period, "for", 0, "how long to watch a cluster (default 30s)")
 	c.Flags().BoolVar(&o.slowLog, "slow-log", false, "read the slow logs of the nodes instead")
 	periodFlags(c.Flags(), &o.since, &o.until, &o.zone)
@@ -57,50 +57,56 @@ func (a *app) top() *cobra.Command {
 	return c
 }
 
-func (a *app) runTop(ctx context.Context, f config.Flags, o *topOptions) error {
-	r, err := a.rank(ctx, &f, o)
+func runTop(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *topOptions,
+) error {
+	r, err := rank(ctx, std, res, sessions, &f, o)
 	if err != nil {
 		return err
 	}
 	r.Limit(o.limit)
-	if a.private() {
+	if res.private() {
 		r.Redact()
 	}
 	switch o.format {
 	case "json":
-		return a.printJSON(r)
+		return std.printJSON(r)
 	case "md":
-		_, err = io.WriteString(a.out, r.Markdown(o.zone.Location))
+		_, err = io.WriteString(std.out, r.Markdown(o.zone.Location))
 	default:
-		_, err = io.WriteString(a.out, r.Text(o.zone.Location, a.columns()))
+		_, err = io.WriteString(std.out, r.Text(o.zone.Location, std.columns()))
 	}
 	return err
 }
 
 // rank chooses the source.
-func (a *app) rank(ctx context.Context, f *config.Flags, o *topOptions) (*top.Ranking, error) {
+func rank(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f *config.Flags, o *topOptions,
+) (*top.Ranking, error) {
 	past := o.slowLog || cmp.Or(o.since.text, o.until.text, o.compare.text) != ""
-	files := a.namesFiles(f)
+	files := namesFiles(res.env, f)
 	switch {
 	case o.period != 0 && (past || files):
 		return nil, usage("--for watches a cluster from now on; for the past, use --since and --until")
 	case o.period != 0 && o.period < time.Second:
 		return nil, usage("--for %s: use at least 1s", o.period)
 	case files:
-		return a.rankFiles(ctx, f.Args, o)
+		return rankFiles(ctx, std, f.Args, o)
 	}
-	t, err := a.target(ctx, *f)
+	t, err := res.target(ctx, *f)
 	if err != nil {
 		return nil, err
 	}
 	if past {
-		return a.rankLogsOnHosts(ctx, f, t, o)
+		return rankLogsOnHosts(ctx, std, sessions, f, t, o)
 	}
-	return a.rankNow(ctx, t, cmp.Or(o.period, topsql.Window))
+	return rankNow(ctx, std, sessions, t, cmp.Or(o.period, topsql.Window))
 }
 
-func (a *app) rankNow(ctx context.Context, t *config.Target, period time.Duration) (*top.Ranking, error) {
-	col := a.quietCollector(t)
+func rankNow(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, period time.Duration,
+) (*top.Ranking, error) {
+	col := sessions.quietCollector(t)
 	col.Demand(top.Demand)
 	col.SetInterval(time.Second)
 	_, stop, err := start(ctx, col, t, false)
@@ -108,7 +114,7 @@ func (a *app) rankNow(ctx context.Context, t *config.Target, period time.Duratio
 		return nil, err
 	}
 	defer stop()
-	progress := a.newProgress()
+	progress := std.newProgress()
 	defer progress.clear()
 	sum, ready := top.NewSnapshots(false), time.Now().Add(startTimeout)
 	var end time.Time

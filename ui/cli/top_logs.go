@@ -27,8 +27,8 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
-func (a *app) rankFiles(ctx context.Context, paths []string, o *topOptions) (*top.Ranking, error) {
-	sources, err := timeline.Files(paths, a.in)
+func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions) (*top.Ranking, error) {
+	sources, err := timeline.Files(paths, std.in)
 	if err != nil {
 		return nil, usage("%w", err)
 	}
@@ -44,7 +44,7 @@ func (a *app) rankFiles(ctx context.Context, paths []string, o *topOptions) (*to
 			return nil, usage("%w", err)
 		}
 	}
-	l := slowLogs{options: o, progress: a.newProgress()}
+	l := slowLogs{options: o, progress: std.newProgress()}
 	defer l.progress.clear()
 	end := time.Now()
 	needsEnd := o.since.Relative() || o.until.Relative() || o.compare.Relative()
@@ -64,14 +64,14 @@ func (a *app) rankFiles(ctx context.Context, paths []string, o *topOptions) (*to
 	return l.result(ctx)
 }
 
-func (a *app) rankLogsOnHosts(
-	ctx context.Context, f *config.Flags, t *config.Target, o *topOptions,
+func rankLogsOnHosts(
+	ctx context.Context, std *streams, sessions sessionBuilder, f *config.Flags, t *config.Target, o *topOptions,
 ) (*top.Ranking, error) {
-	s, err := a.findMembers(ctx, t)
+	s, err := sessions.findMembers(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	l, hosts, now := slowLogs{options: o, progress: a.newProgress()}, hostsOf(t), time.Now()
+	l, hosts, now := slowLogs{options: o, progress: std.newProgress()}, hostsOf(t), time.Now()
 	defer l.progress.clear()
 	if l.period, l.turn, err = o.times(now); err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/ui/cli/top"
+	"github.com/galeratop/galeratop/ui/config"
 )
 
 func TestTopRanksAClusterAndItsRecording(t *testing.T) {
@@ -37,8 +38,8 @@ func TestAClusterWithTheNameOfALaterCommandStillOpens(t *testing.T) {
 	for _, name := range laterCommands {
 		path := program.File(t, "config.toml", "[clusters."+name+"]\nseeds = ['127.0.0.1:1']\n")
 		for line, opens := range map[string]bool{name: true, "--ascii " + name: true, name + " " + name: false} {
-			root, args := new(app).root(), append(strings.Fields(line), "--config", path)
-			new(app).yieldToCluster(root, args)
+			root, args := testRoot(), append(strings.Fields(line), "--config", path)
+			yieldToCluster(config.OSEnv(), root, args)
 			if c, _, _ := root.Find(args); (c == root) != opens {
 				t.Errorf("%s runs %s", line, c.Name())
 			}

@@ -28,8 +28,8 @@ func TestTheWatcherOutlastsAnOutputThatFailsOrBlocks(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 			defer cancel()
-			a := &app{streams: streams{strings.NewReader(""), out, errOut}, dial: sim.Dial}
-			code := a.run(ctx, []string{
+			a := New(Setup{In: strings.NewReader(""), Out: out, Err: errOut, Dial: sim.Dial})
+			code := a.Run(ctx, []string{
 				"check", "--watch", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0],
 			})
 			if code != exitOK || ctx.Err() == nil {
@@ -48,8 +48,8 @@ func TestACheckReportsADamagedStateFileOnceAndGivesItsVerdict(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		for _, want := range []int{1, 0} {
 			var said strings.Builder
-			a := &app{streams: streams{strings.NewReader(""), io.Discard, &said}, dial: sim.Dial}
-			code := a.run(t.Context(), []string{
+			a := New(Setup{In: strings.NewReader(""), Out: io.Discard, Err: &said, Dial: sim.Dial})
+			code := a.Run(t.Context(), []string{
 				"check", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0],
 			})
 			if code != exitOK || strings.Count(said.String(), "apart.json.damaged-") != want {

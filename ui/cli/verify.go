@@ -33,7 +33,7 @@ type verifyOptions struct {
 	json   bool
 }
 
-func (a *app) verify() *cobra.Command {
+func newVerifyCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var o verifyOptions
 	c := &cobra.Command{
@@ -45,8 +45,8 @@ func (a *app) verify() *cobra.Command {
 			"galeratop verify --table '!shop.log' --gentle --format json db1.shop",
 		Args: cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		code, err := a.runVerify(ctx, f, o)
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		code, err := runVerify(ctx, std, res, sessions, f, o)
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
@@ -67,30 +67,34 @@ func (a *app) verify() *cobra.Command {
 	return c
 }
 
-func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (int, error) {
-	t, err := a.target(ctx, f)
+func runVerify(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o verifyOptions,
+) (int, error) {
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return 0, err
 	}
-	result, s, err := a.compare(ctx, t, o)
+	result, s, err := compareRows(ctx, std, sessions, t, o)
 	if err != nil {
 		return 0, err
 	}
 	if o.json {
-		err = json.NewEncoder(a.out).Encode(result)
+		err = json.NewEncoder(std.out).Encode(result)
 	} else {
-		_, err = io.WriteString(a.out, verify.Text(cmp.Or(s.Cluster, t.Seeds[0]), statusNames[verifyCode(result)], result))
+		name := cmp.Or(s.Cluster, t.Seeds[0])
+		_, err = io.WriteString(std.out, verify.Text(name, statusNames[verifyCode(result)], result))
 	}
-	if err != nil || o.json || !a.onTerminal() || t.ReadOnly || !clearsSplitBrain(s, result) {
+	if err != nil || o.json || !std.onTerminal() || t.ReadOnly || !clearsSplitBrain(s, result) {
 		return verifyCode(result), err
 	}
 	t.Refresh = procedureRefresh
-	audit, err := a.auditOf(t)
+	audit, err := sessions.state().auditOf(t)
 	if err != nil {
 		return 0, err
 	}
-	_, _ = fmt.Fprintln(a.out, "\nA split brain is on record for this cluster. You can now confirm that it left no differences.")
-	return verifyCode(result), a.equalTarget(ctx, t, audit)
+	_, _ = fmt.Fprintln(std.out, "\nA split brain is on record for this cluster. "+
+		"You can now confirm that it left no differences.")
+	return verifyCode(result), equalTarget(ctx, std, sessions, t, audit)
 }
 
 // verifyCode maps a result to the exit codes of check.
@@ -107,10 +111,12 @@ func verifyCode(r *verify.Result) int {
 	return exitOK
 }
 
-// compare runs the comparison alongside a collector. It also returns the latest snapshot.
-func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*verify.Result, *model.Snapshot, error) {
+// compareRows runs the comparison alongside a collector. It also returns the latest snapshot.
+func compareRows(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o verifyOptions,
+) (*verify.Result, *model.Snapshot, error) {
 	hosts := hostsOf(t)
-	col := a.session(t, hosts, readsLogs).Collector
+	col := sessions.session(t, hosts, readsLogs).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, nil, err
@@ -123,7 +129,7 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 		col.Discover(ctx, s)
 	}
 	col.SetInterval(t.Refresh)
-	progress := a.progress()
+	progress := std.progress()
 	kept := verify.StoreOf(clusterName(t, s), o.tables)
 	var from *verify.Checkpoint
 	if !o.fresh {
@@ -139,14 +145,14 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 		return nil, nil, err
 	}
 	if err != nil {
-		a.warn(model.Printable(err.Error(), 500))
+		std.warn(model.Printable(err.Error(), 500))
 	}
 	if kept.Err != nil {
-		a.warn("the progress cannot be saved: " + kept.Err.Error())
+		std.warn("the progress cannot be saved: " + kept.Err.Error())
 	}
 	s = col.Await(ctx)
-	if err := result.Record(a.state().partings, s); err != nil {
-		a.warn("check and recover will not know of this result: " + err.Error())
+	if err := result.Record(sessions.state().partings, s); err != nil {
+		std.warn("check and recover will not know of this result: " + err.Error())
 	}
 	return result, s, nil
 }

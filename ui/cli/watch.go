@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"path/filepath"
 	"strings"
 	"time"
@@ -28,36 +29,38 @@ type verdictChange struct {
 	About   string    `json:"about,omitempty"`
 }
 
-var changeFormats = map[string]func(*app, *verdictChange) error{
-	"text": func(a *app, c *verdictChange) error {
-		_, err := fmt.Fprintf(a.out, "%s %s: %s: %s\n", c.At.Local().Format(time.DateTime), c.Cluster, c.Level, c.Text)
+var changeFormats = map[string]func(io.Writer, *verdictChange) error{
+	"text": func(out io.Writer, c *verdictChange) error {
+		_, err := fmt.Fprintf(out, "%s %s: %s: %s\n", c.At.Local().Format(time.DateTime), c.Cluster, c.Level, c.Text)
 		return err
 	},
-	"json": func(a *app, c *verdictChange) error { return json.NewEncoder(a.out).Encode(c) },
+	"json": func(out io.Writer, c *verdictChange) error { return json.NewEncoder(out).Encode(c) },
 }
 
 // runWatch prints the verdict whenever it changes, until it is interrupted.
-func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error {
+func runWatch(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, format string,
+) error {
 	write, ok := changeFormats[format]
 	if !ok {
 		return usage("--format %s: with --watch use text or json", format)
 	}
-	onScreen := terminalOf(a.out) != nil
-	a.spoolOutput()
-	t, err := a.target(ctx, f)
+	onScreen := terminalOf(std.out) != nil
+	std.spoolOutput()
+	t, err := res.target(ctx, f)
 	if err != nil {
 		return err
 	}
-	on := a.watchingSession(t)
+	on := sessions.watchingSession(std, t)
 	col := on.Collector
 	_, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	hook := a.startFindingHook(ctx, on.settings, consoleCommand(f, t), a.pagesFile(f, t))
+	hook := startFindingHook(ctx, std, on.settings, consoleCommand(f, t), pagesFile(sessions.state(), f, t))
 	defer hook.stop()
-	shown, acks := redactorFor(t), a.state().acks()
+	shown, acks := redactorFor(t), sessions.state().acks()
 	values := privacy.NewValueRedactor()
 	var w debouncer
 	for {
@@ -78,7 +81,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 				if w.gaps != "" { // in full, since there are no details
 					change.Text += "; " + diagnosis.Caveats(s)[0]
 				}
-				if err := write(a, change); err != nil {
+				if err := write(std.out, change); err != nil {
 					return err
 				}
 			}
@@ -90,11 +93,11 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 }
 
 // pagesFile returns where the pages are kept, or "". Watchers with other configurations page other people.
-func (a *app) pagesFile(f config.Flags, t *config.Target) string {
+func pagesFile(state stateDir, f config.Flags, t *config.Target) string {
 	if len(t.OnFinding) == 0 {
 		return ""
 	}
-	return a.clusterFile(fmt.Sprintf("pages-%08x-", crc32.ChecksumIEEE([]byte(absolute(f.ConfigFile)))), t)
+	return state.clusterFile(fmt.Sprintf("pages-%08x-", crc32.ChecksumIEEE([]byte(absolute(f.ConfigFile)))), t)
 }
 
 // consoleCommand returns what opens the console of the cluster that is watched. It has no password.

@@ -25,8 +25,8 @@ func TestTheHookGetsNoValuesEvenFromPagesThatWereStoredWithThem(t *testing.T) {
 	left := pager.Stored{Firing: []pager.Problem{old}, Unsent: []pager.Message{unsent}}
 	actiontest.Must(t, statefile.File[pager.Stored]{Path: pages}.Write(left))
 
-	a := &app{streams: streams{err: t.Output()}}
-	hook := a.startFindingHook(t.Context(), running("sh", "-c", `cat >>"$0"`, heard), "", pages)
+	hook := startFindingHook(t.Context(), &streams{err: t.Output()},
+		running("sh", "-c", `cat >>"$0"`, heard), "", pages)
 	hook.compare(s, "shop")
 	hook.stop()
 

@@ -63,8 +63,7 @@ func TestAVerdictIsPrintedEvenIfANodeNeverSettles(t *testing.T) {
 
 func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 	heard := filepath.Join(t.TempDir(), "heard")
-	a := &app{streams: streams{nil, nil, &bytes.Buffer{}}}
-	c := a.startFindingHook(t.Context(), running("sh", "-c", `cat >>"$0"`, heard), "", "")
+	c := startFindingHook(t.Context(), &streams{err: &bytes.Buffer{}}, running("sh", "-c", `cat >>"$0"`, heard), "", "")
 	for second, rule := range []string{"", "a", "a", "a", "b", ""} {
 		s := snapshotWith(second, rule, "trouble")
 		if second == 1 {
@@ -89,7 +88,7 @@ func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 
 func TestAFailingHookIsReportedOnce(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("false"), "", "")
+	c := startFindingHook(t.Context(), &streams{err: &said}, running("false"), "", "")
 	for second, rule := range []string{"a", "b", "c"} {
 		c.compare(snapshotWith(second, rule, ""), "shop")
 	}
@@ -101,7 +100,7 @@ func TestAFailingHookIsReportedOnce(t *testing.T) {
 
 func TestAHungHookBlocksNothing(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("sleep", "1000"), "", "")
+	c := startFindingHook(t.Context(), &streams{err: &said}, running("sleep", "1000"), "", "")
 	c.grace = 0
 	for second := range 10 * maxQueuedEvents {
 		c.compare(snapshotWith(second, strconv.Itoa(second), ""), "shop")
@@ -121,8 +120,8 @@ func runWatching(t *testing.T, sim *demo.Cluster, args []string, read func(next 
 	in, out := io.Pipe()
 	done := make(chan int, 1)
 	go func() {
-		a := &app{streams: streams{strings.NewReader(""), out, io.Discard}, dial: sim.Dial}
-		done <- a.run(ctx, append([]string{"check", "--watch"}, args...))
+		a := New(Setup{In: strings.NewReader(""), Out: out, Err: io.Discard, Dial: sim.Dial})
+		done <- a.Run(ctx, append([]string{"check", "--watch"}, args...))
 		_ = out.CloseWithError(errors.New("it has ended"))
 	}()
 	lines := bufio.NewScanner(in)

@@ -32,7 +32,7 @@ type writesOptions struct {
 	asJSON       bool
 }
 
-func (a *app) writes() *cobra.Command {
+func newWritesCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	o := writesOptions{zone: zoneFlag{time.Local}}
 	c := &cobra.Command{
@@ -42,7 +42,9 @@ func (a *app) writes() *cobra.Command {
 		Example: "galeratop writes --since 10m --ssh db1\ngaleratop writes --from-seqno 1200 galera.cache",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runWrites(ctx, f, &o) })
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runWrites(ctx, std, res, sessions, f, &o)
+	})
 	periodFlags(c.Flags(), &o.since, &o.until, &o.zone)
 	c.Flags().Int64Var(&o.seqnos.First, "from-seqno", 0, "start at this seqno")
 	c.Flags().Int64Var(&o.seqnos.Last, "to-seqno", 0, "end at this seqno")
@@ -57,58 +59,64 @@ func (a *app) writes() *cobra.Command {
 	return c
 }
 
-func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) error {
+func runWrites(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *writesOptions,
+) (err error) {
 	if o.seqnos.Last != 0 && o.seqnos.Last < max(o.seqnos.First, 0) {
 		return usage("--to-seqno %d: it is below --from-seqno", o.seqnos.Last)
 	}
 	if o.rowsOf < 0 {
 		return usage("--rows-of %d: give a seqno, as writes lists them", o.rowsOf)
 	}
-	read := a.writesOfCluster
-	if a.namesFiles(&f) {
-		read = writesOfFiles
+	var sum *writeset.Summary
+	if namesFiles(res.env, &f) {
+		sum, err = writesOfFiles(ctx, &f, o)
+	} else {
+		sum, err = writesOfCluster(ctx, res, sessions, &f, o)
 	}
-	sum, err := read(ctx, &f, o)
 	if err != nil {
 		return err
 	}
 	if o.rowsOf > 0 {
-		return a.printRows(ctx, &f, o, sum)
+		return printRows(ctx, std, res, sessions, &f, o, sum)
 	}
-	sum.Finish(a.private())
+	sum.Finish(res.private())
 	if o.asJSON {
-		return a.printJSON(sum)
+		return std.printJSON(sum)
 	}
-	_, err = io.WriteString(a.out, sum.Text(o.zone.Location, a.columns()))
+	_, err = io.WriteString(std.out, sum.Text(o.zone.Location, std.columns()))
 	return err
 }
 
-func (a *app) printRows(ctx context.Context, f *config.Flags, o *writesOptions, sum *writeset.Summary) error {
+func printRows(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f *config.Flags, o *writesOptions,
+	sum *writeset.Summary,
+) error {
 	switch {
 	case len(o.chosen) == 0:
 		return usage("--rows-of %d: no transaction with rows has that seqno; these were read: %s", o.rowsOf, sum.Has)
 	case o.chosen[0].Undecoded != "":
-		a.warn("some of its rows are missing: " + o.chosen[0].Undecoded)
+		std.warn("some of its rows are missing: " + o.chosen[0].Undecoded)
 	}
 	saved := &salvage.Saved{Lost: &sides.Side{Transactions: o.chosen}, Kept: &sides.Side{}}
-	if a.namesFiles(f) {
+	if namesFiles(res.env, f) {
 		f.Args = nil
 	}
 	if namesServers(f) {
-		if err := a.defineTables(ctx, f, saved); err != nil {
-			a.warn(err.Error())
+		if err := defineTables(ctx, res, sessions, f, saved); err != nil {
+			std.warn(err.Error())
 		}
 	}
-	if a.private() {
+	if res.private() {
 		return usage("--rows-of: it prints values, which privacy mode hides")
 	}
 	if len(saved.Tables) == 0 {
-		a.warn("the table is not known, so columns are numbered, ENUMs are positions, and large unsigned numbers are " +
-			"negative; name a server with --host")
+		std.warn("the table is not known, so columns are numbered, ENUMs are positions, and large unsigned numbers " +
+			"are negative; name a server with --host")
 	}
-	out, study := bufio.NewWriter(a.out), salvage.NewStudy(saved)
+	out, study := bufio.NewWriter(std.out), salvage.NewStudy(saved)
 	study.WriteRows(out)
-	a.warn("this SQL loads into the schema " + study.RowsSchema() + "; rows that a foreign key changed are not in it")
+	std.warn("this SQL loads into the schema " + study.RowsSchema() + "; rows that a foreign key changed are not in it")
 	return out.Flush()
 }
 
@@ -146,16 +154,18 @@ func writesOfFiles(ctx context.Context, f *config.Flags, o *writesOptions) (*wri
 	return sum, nil
 }
 
-func (a *app) writesOfCluster(ctx context.Context, f *config.Flags, o *writesOptions) (*writeset.Summary, error) {
+func writesOfCluster(
+	ctx context.Context, res *resolver, sessions sessionBuilder, f *config.Flags, o *writesOptions,
+) (*writeset.Summary, error) {
 	filter, err := o.filter(time.Now())
 	if err != nil {
 		return nil, err
 	}
-	t, err := a.target(ctx, *f)
+	t, err := res.target(ctx, *f)
 	if err != nil {
 		return nil, err
 	}
-	hosts, s, err := a.membersWithHosts(ctx, t, "gcache files")
+	hosts, s, err := sessions.membersWithHosts(ctx, t, "gcache files")
 	if err != nil {
 		return nil, err
 	}
