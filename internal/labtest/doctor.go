@@ -13,7 +13,7 @@ import (
 // RunAs runs a command as an account whose password is that of the page.
 func RunAs(t *testing.T, user string, addresses []string, args ...string) program.Outcome {
 	t.Helper()
-	return program.Command(t, slices.Concat(args, []string{"--no-defaults", "--user=" + user, "--password=..."},
+	return Command(t, slices.Concat(args, []string{"--no-defaults", "--user=" + user, "--password=..."},
 		addresses)...)
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -99,7 +99,7 @@ func (p *Person) Text() string {
 }
 
 // Recovers runs the recover command on a lab cluster, with p at the terminal.
-func (p *Person) Recovers(t *testing.T, c *cluster.Cluster, o inprocess.Recover) error {
+func (p *Person) Recovers(t *testing.T, c *cluster.Cluster, o cli.RecoverOptions) error {
 	t.Helper()
 	err := p.recoversOnce(t, c, o)
 	// While a server of another test starts on this host, nothing proves that ours are stopped. Only a dry run cannot
@@ -111,7 +111,7 @@ func (p *Person) Recovers(t *testing.T, c *cluster.Cluster, o inprocess.Recover)
 	return err
 }
 
-func (p *Person) recoversOnce(t *testing.T, c *cluster.Cluster, o inprocess.Recover) error {
+func (p *Person) recoversOnce(t *testing.T, c *cluster.Cluster, o cli.RecoverOptions) error {
 	t.Helper()
 	p.T, p.Answers = t, make(chan string, 100)
 	in, types := io.Pipe()
@@ -127,7 +127,7 @@ func (p *Person) recoversOnce(t *testing.T, c *cluster.Cluster, o inprocess.Reco
 	}()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	a := inprocess.New(inprocess.Setup{In: in, Out: p, Err: io.Discard})
+	a := cli.New(cli.Setup{In: in, Out: p, Err: io.Discard})
 	audit := &actions.Audit{Path: filepath.Join(cmp.Or(p.State, c.Dir), "state", "audit.jsonl")}
 	err := a.Recover(ctx, Target(t, a, c, p.More), *cmp.Or(p.Hosts, new(Hosts(c))), o, audit)
 	_ = in.Close()
@@ -138,7 +138,7 @@ func (p *Person) recoversOnce(t *testing.T, c *cluster.Cluster, o inprocess.Reco
 }
 
 // Target is a configured cluster, as in a configuration file.
-func Target(t *testing.T, a *inprocess.App, c *cluster.Cluster, more string) *config.Target {
+func Target(t *testing.T, a *cli.App, c *cluster.Cluster, more string) *config.Target {
 	t.Helper()
 	path := Config(t, c, more)
 	target, err := a.Target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})

@@ -71,7 +71,7 @@ func runBundle(
 	if err != nil {
 		return err
 	}
-	hosts := hostsOf(t)
+	hosts := HostsOf(t)
 	s := bundle.Source{Cluster: t.Cluster, Hosts: &hosts, Audit: &actions.Audit{Path: audit, ReadOnly: true}, Plain: o.plain}
 	var end func()
 	if o.recording != "" {
@@ -123,9 +123,9 @@ func bundleFromCluster(
 ) (end func(), err error) {
 	now := time.Now()
 	from := o.since.In(time.Local, now)
-	col := sessions.session(t, hostsOf(t), readsAll).Collector
+	col := sessions.session(t, HostsOf(t), readsAll).Collector
 	col.Demand(model.SubjectVariables | model.SubjectSettings | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectReplication)
-	first, stop, err := start(ctx, col, t, true)
+	first, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
@@ -16,17 +14,17 @@ func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
 		sim := clusterWithClient(t)
 		dir := t.TempDir()
 		recording, archive := filepath.Join(dir, "shop.gtr"), filepath.Join(dir, "shop.tar.gz")
-		if got := program.CommandWithDialer(t, sim.Dial, "record", "-o", recording, "--for", "2s", "-u", sim.User(),
+		if got := runWithDialer(t, sim.Dial, "record", "-o", recording, "--for", "2s", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0]); got.Code != 0 {
 			t.Fatalf("%+v", got)
 		}
-		got := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid")
+		got := runWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid")
 		info, err := os.Stat(archive)
 		private := err == nil && info.Mode().Perm() == 0o600
 		if got.Code != 0 || !strings.Contains(got.Out, archive) || !private {
 			t.Errorf("%+v, %v", got, err)
 		}
-		if again := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive,
+		if again := runWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive,
 			"nosuchhost.invalid"); again.Code != exitFailed || !strings.Contains(again.Err, archive) {
 			t.Errorf("a second time: %+v", again)
 		}
@@ -44,7 +42,7 @@ func TestABundleSaysWhatItSkippedOfARecording(t *testing.T) {
 		if err := os.WriteFile(path, text[:len(text)-cut], 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got := program.CommandWithDialer(t, refuse, "bundle", "--recording", path, "-o", path+".tar.gz", "nosuchhost.invalid")
+		got := runWithDialer(t, refuse, "bundle", "--recording", path, "-o", path+".tar.gz", "nosuchhost.invalid")
 		if warned := strings.Contains(got.Err, path); got.Code != 0 || warned != (cut > 0) {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -57,7 +55,7 @@ func TestABundleTakesItsPeriodInBothSpellings(t *testing.T) {
 	bundled := func(period string) string {
 		t.Chdir(t.TempDir())
 		line := "bundle -o a.tar.gz nosuchhost.invalid " + period
-		return program.CommandWithDialer(t, refuse, append(strings.Fields(line), "--recording", recorded)...).Out
+		return runWithDialer(t, refuse, append(strings.Fields(line), "--recording", recorded)...).Out
 	}
 	whole, part := bundled("--since 2000-01-01T00:00"), bundled("--since 1s --until 1s")
 	if whole == "" || part == "" || part == whole || part != bundled("--from 1s --to 1s") {

@@ -95,7 +95,8 @@ var checkFormats = map[string]func(io.Writer, verdict, *model.Snapshot) error{
 	"nagios": func(out io.Writer, v verdict, s *model.Snapshot) error {
 		noBar := strings.NewReplacer("|", "/").Replace // a bar would start performance data
 		_, err := fmt.Fprintf(out, "GALERA %s - %s: %s |%s\n%s",
-			strings.ToUpper(statusNames[v.code]), v.cluster, noBar(v.withCaveat(s)), perfData(s), noBar(loweredLines(s)))
+			strings.ToUpper(statusNames[v.code]), v.cluster, noBar(v.withCaveat(s)), PerfData(s),
+			noBar(loweredLines(s)))
 		return err
 	},
 	"json": func(out io.Writer, _ verdict, s *model.Snapshot) error { return json.NewEncoder(out).Encode(s) },
@@ -221,7 +222,7 @@ func settle(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, trace bool,
 ) (s *model.Snapshot, untraced []string, err error) {
 	t.Refresh = 500 * time.Millisecond
-	on := sessions.session(t, hostsOf(t), readsAll)
+	on := sessions.session(t, HostsOf(t), readsAll)
 	if err := on.start(ctx, true); err != nil {
 		return nil, nil, err
 	}

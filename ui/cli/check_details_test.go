@@ -20,8 +20,8 @@ func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
 	for _, args := range []string{"dead", "--all dead", "--format nagios dead"} {
 		synctest.Test(t, func(t *testing.T) {
 			check := append([]string{"check", "--no-defaults", "--config", path}, strings.Fields(args)...)
-			plain := program.CommandWithDialer(t, refuse, check...)
-			long := program.CommandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
+			plain := runWithDialer(t, refuse, check...)
+			long := runWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
 			details, same := strings.CutPrefix(long.Out, plain.Out)
 			explained := strings.Contains(details, "[nobody-answers]") && strings.Contains(details, "do 1:")
 			if !same || long.Code != plain.Code || !explained {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -22,6 +23,25 @@ func TestMain(m *testing.M) {
 }
 
 var must = program.Must
+
+// runCommand and the next three are copies of those in labtest, which imports this package.
+func runCommand(t *testing.T, args ...string) program.Outcome { return runWithDialer(t, nil, args...) }
+
+func runWithDialer(t *testing.T, dial dialFunc, args ...string) program.Outcome {
+	return runWith(t, Setup{Dial: dial, Env: program.NewEnv(t)}, args)
+}
+
+func runAt(t *testing.T, home string, dial dialFunc, args ...string) program.Outcome {
+	program.SetHome(t, home)
+	return runWith(t, Setup{Dial: dial}, args)
+}
+
+func runWith(t *testing.T, s Setup, args []string) program.Outcome {
+	var out, err bytes.Buffer
+	s.In, s.Out, s.Err = strings.NewReader(""), &out, &err
+	code := New(s).Run(t.Context(), args)
+	return program.Outcome{Out: out.String(), Err: err.String(), Code: code}
+}
 
 // simulate starts a simulated cluster without sockets, so that it can run in a synctest bubble.
 func simulate(t *testing.T, o demo.Options) *demo.Cluster {
@@ -69,7 +89,7 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 		"check, wrong format":  {[]string{"check", "--format", "xml", "h"}, 3, []string{"xml", "nagios"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := program.Command(t, c.args...)
+			got := runCommand(t, c.args...)
 			oneLine := got.Out == "" && strings.Count(got.Err, "\n") == 1
 			if got.Code != c.code || !oneLine || !strings.HasPrefix(got.Err, "galeratop: ") {
 				t.Errorf("exit %d, stdout %q, stderr %q", got.Code, got.Out, got.Err)
@@ -86,7 +106,7 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
 	t.Parallel()
 	address := program.ClosedPort(t)
-	got := program.Command(t, "check", address)
+	got := runCommand(t, "check", address)
 	if got.Code != 3 || !strings.HasPrefix(got.Out, address+": unknown: ") ||
 		!strings.Contains(got.Out, "connection refused") {
 		t.Errorf("%+v", got)
@@ -109,7 +129,7 @@ func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 		path := program.File(t, "config.toml",
 			fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nnodes = [%q]\nuser = %q\npassword = %q\n",
 				sim.Addresses()[0], hung, sim.User(), sim.Password()))
-		if got := program.CommandWithDialer(t, dial, "check", "--config", path, "shop"); got.Code != 1 ||
+		if got := runWithDialer(t, dial, "check", "--config", path, "shop"); got.Code != 1 ||
 			!strings.Contains(got.Out, hung) {
 			t.Errorf("%+v", got)
 		}
@@ -118,8 +138,8 @@ func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 
 func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
 	t.Parallel()
-	got := program.Command(t, "--help")
-	got.Out += program.Command(t, "help", "connection").Out
+	got := runCommand(t, "--help")
+	got.Out += runCommand(t, "help", "connection").Out
 	for _, word := range []string{"-h", "--host", "-P", "-u", "-p", "--defaults-file", "--login-path", "--ssl-mode", "demo", "config"} {
 		if !strings.Contains(got.Out, word) {
 			t.Errorf("help lacks %s", word)
@@ -132,7 +152,7 @@ func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
 
 func TestManPageAndCompletionsAreThere(t *testing.T) {
 	t.Parallel()
-	if got := program.Command(t, "completion", "bash"); got.Code != 0 || !strings.Contains(got.Out, "galeratop") {
+	if got := runCommand(t, "completion", "bash"); got.Code != 0 || !strings.Contains(got.Out, "galeratop") {
 		t.Errorf("%.200q, exit %d", got.Out, got.Code)
 	}
 }
@@ -140,17 +160,17 @@ func TestManPageAndCompletionsAreThere(t *testing.T) {
 func TestTheConfigurationIsWrittenFoundAndValidated(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "sub", "config.toml")
-	if got := program.Command(t, "config", "init", "--config", path); got.Code != 0 || !strings.Contains(got.Out, path) {
+	if got := runCommand(t, "config", "init", "--config", path); got.Code != 0 || !strings.Contains(got.Out, path) {
 		t.Fatalf("init: %+v", got)
 	}
-	if got := program.Command(t, "config", "check", "--config", path); got.Code != 0 ||
+	if got := runCommand(t, "config", "check", "--config", path); got.Code != 0 ||
 		!strings.Contains(got.Out, ": ok") {
 		t.Errorf("check: %+v", got)
 	}
-	if got := program.Command(t, "config", "path", "--config", path); got.Out != path+"\n" {
+	if got := runCommand(t, "config", "path", "--config", path); got.Out != path+"\n" {
 		t.Errorf("path: %+v", got)
 	}
-	if got := program.Command(t, "config", "init", "--config", path); got.Code != 2 || !strings.Contains(got.Err, path) {
+	if got := runCommand(t, "config", "init", "--config", path); got.Code != 2 || !strings.Contains(got.Err, path) {
 		t.Errorf("a second init: %+v", got)
 	}
 }

@@ -27,7 +27,7 @@ func TestCompletionKnowsClustersScenariosThemesAndFormats(t *testing.T) {
 		"--theme co":                 {"colourblind", "contrast"},
 	} {
 		var got []string
-		for offer := range strings.Lines(program.Command(t,
+		for offer := range strings.Lines(runCommand(t,
 			strings.Split("__completeNoDesc "+strings.Replace(line, "FILE", toml, 1), " ")...).Out) {
 			if !strings.HasPrefix(offer, ":") {
 				got = append(got, strings.TrimSpace(offer))

@@ -124,8 +124,8 @@ func judgeDDL(
 	if err != nil {
 		return nil, err
 	}
-	col := sessions.session(t, hostsOf(t), readsLogs).Collector
-	s, stop, err := start(ctx, col, t, true)
+	col := sessions.session(t, HostsOf(t), readsLogs).Collector
+	s, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}

@@ -28,39 +28,41 @@ with the time for which they wait. An instant change runs as it is. Anything els
 galeratop doctor prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or left before
 the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
 
-type runOptions struct {
-	run, resume, undo bool
-	drain             time.Duration
-	statement         string // for run
-	judging           ddlimpact.Options
+// AlterOptions has the flags of ddl that change a cluster.
+type AlterOptions struct {
+	run, resume, Undo bool
+	Drain             time.Duration
+	Statement         string // for run
+	Judging           ddlimpact.Options
 }
 
 func newDDLCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var d ddlOptions
-	var o runOptions
+	var o AlterOptions
 	c := ddlCommand(std, res, sessions, &d)
 	c.Long += ddlRunHelp
 	judge, change := c.RunE, res.clusterCommand(&d.flags, func(ctx context.Context) error {
-		o.judging = ddlimpact.Options{Schema: d.database, MaxStall: d.maxStall, Target: targetArguments(c.Flags())}
+		o.Judging = ddlimpact.Options{Schema: d.database, MaxStall: d.maxStall, Target: targetArguments(c.Flags())}
 		return runDDL(ctx, std, res, sessions, &d, o)
 	})
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if o.run || o.resume || o.undo {
+		if o.run || o.resume || o.Undo {
 			return change(c, args)
 		}
 		return judge(c, args)
 	}
 	c.Flags().BoolVar(&o.run, "run", false, "make the change, if it is one index or instant")
 	c.Flags().BoolVar(&o.resume, "resume", false, "finish an index change that was left half done")
-	c.Flags().BoolVar(&o.undo, "undo", false, "take back an index change that was left half done")
-	c.Flags().DurationVar(&o.drain, "drain", rolling.DefaultDrain, "with --run: how long clients get to leave a drained node")
+	c.Flags().BoolVar(&o.Undo, "undo", false, "take back an index change that was left half done")
+	c.Flags().DurationVar(&o.Drain, "drain", rolling.DefaultDrain,
+		"with --run: how long clients get to leave a drained node")
 	c.MarkFlagsMutuallyExclusive("run", "resume", "undo")
 	c.MarkFlagsMutuallyExclusive("run", "account") // it runs with your own
 	return c
 }
 
 func runDDL(
-	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, d *ddlOptions, o runOptions,
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, d *ddlOptions, o AlterOptions,
 ) error {
 	switch {
 	case !std.onTerminal() || d.file == "-" || d.format != "text":
@@ -73,7 +75,7 @@ func runDDL(
 		if len(all) != 1 || all[0].Err != nil {
 			return usage("--run takes one whole statement; name its database with -D")
 		}
-		o.statement = all[0].Text
+		o.Statement = all[0].Text
 	case len(d.execute) > 0 || d.file != "":
 		return usage("--resume and --undo take no statement: they are about the change that is unfinished")
 	}
@@ -86,10 +88,10 @@ func runDDL(
 
 // alterTarget guides the operator through a schema change. Without a statement, that is the unfinished one.
 func alterTarget(
-	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o runOptions, audit *actions.Audit,
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o AlterOptions, audit *actions.Audit,
 ) error {
-	hosts := hostsOf(t)
-	o.judging.Private = t.Privacy
+	hosts := HostsOf(t)
+	o.Judging.Private = t.Privacy
 	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, true, alter.Demand)
 	if err != nil {
 		return err
@@ -103,29 +105,29 @@ func alterTarget(
 	safe.Go(w.ReadInput)
 	_, order := alter.Unfinished(h)
 	switch {
-	case o.statement != "":
-		change := alter.IndexOf(ctx, w.Runner, o.statement, o.judging.Schema, order)
+	case o.Statement != "":
+		change := alter.IndexOf(ctx, w.Runner, o.Statement, o.Judging.Schema, order)
 		if change == nil {
 			return withRefusedCode(runAsItIs(ctx, w, o))
 		}
 		order = &alter.Order{IndexChange: *change}
 	case order == nil:
 		return usage("this user has no unfinished index change of %s on this machine; use --run with its statement", session.Cluster)
-	case o.undo:
+	case o.Undo:
 		order = order.Undo()
 	}
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
 	order.Adviser = inspector
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: session}
-	guide.Request(rolling.Order{Drain: o.drain, Index: order})
+	guide.Request(rolling.Order{Drain: o.Drain, Index: order})
 	w.Guide = guide
 	return withRefusedCode(w.Run(ctx))
 }
 
 // runAsItIs runs an instant change, and only advises on any other.
-func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o runOptions) error {
-	j, err := alter.Judge(ctx, w.Runner, o.statement, o.judging)
+func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o AlterOptions) error {
+	j, err := alter.Judge(ctx, w.Runner, o.Statement, o.Judging)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ func TestDDLWithoutAJudgementIsUnknown(t *testing.T) {
 		"UTF-16":       {"--file", program.File(t, "m.sql", "\xff\xfeA\x00")},
 		"refused":      {"-e", "DROP TABLE a.b"},
 	} {
-		got := program.CommandWithDialer(t, refuse, append([]string{"ddl", "127.0.0.1"}, args...)...)
+		got := runWithDialer(t, refuse, append([]string{"ddl", "127.0.0.1"}, args...)...)
 		if got.Code != exitUnknown || !strings.Contains(got.Err, cause) {
 			t.Errorf("%v: %+v", args, got)
 		}
@@ -35,7 +35,7 @@ func TestDDLEndsWithItsVerdictAndShowsNoSecret(t *testing.T) {
 	for sql, code := range map[string]int{
 		"USE shop": 0, "SET wsrep_on = OFF; CREATE USER a IDENTIFIED BY 'hunter2'": 2, "CRATE USER a IDENTIFIED BY 'hunter2'": 3,
 	} {
-		got := program.CommandWithDialer(t, sim.Dial, append([]string{"ddl", "--format", "json", "-e", sql}, login...)...)
+		got := runWithDialer(t, sim.Dial, append([]string{"ddl", "--format", "json", "-e", sql}, login...)...)
 		if got.Code != code || !strings.Contains(got.Out, `"line":1`) || strings.Contains(got.Out, "hunter2") {
 			t.Errorf("%s: %+v", sql, got)
 		}

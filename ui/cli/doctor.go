@@ -84,7 +84,7 @@ func runDoctor(
 	}
 	verifying := t.SSLMode == config.SSLVerifyCA || t.SSLMode == config.SSLVerifyIdentity
 	d := doctor.Doctor{
-		Driver: t.Driver, Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp,
+		Driver: t.Driver, Hosts: HostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp,
 		Verifying: verifying, OverSSH: t.Site != nil,
 	}
 	result := examined{d.Examine(ctx, s), doctor.Balancers(s)}
@@ -107,7 +107,7 @@ func printInstaller(
 	if len(found) != 1 {
 		return usage("--sudoers %s: name one of the nodes: %s", name, humanize.Or(model.Names(all)))
 	}
-	d := doctor.Doctor{Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp}
+	d := doctor.Doctor{Hosts: HostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp}
 	script, err := d.Installer(ctx, found[0])
 	if err != nil {
 		return noAnswer("%s: %w", name, err)
@@ -119,7 +119,7 @@ func printInstaller(
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
 func (a sessionBuilder) discover(ctx context.Context, t *config.Target) *model.Snapshot {
 	t.Refresh = 500 * time.Millisecond
-	col := a.session(t, hostsOf(t), readsAll).Collector
+	col := a.session(t, HostsOf(t), readsAll).Collector
 	ctx, cancel := context.WithCancel(ctx)
 	var running safe.Workers
 	running.Go(func() { col.Run(ctx) })

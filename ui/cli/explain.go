@@ -92,8 +92,8 @@ func advise(
 		return nil, err
 	}
 	t.Refresh = 200 * time.Millisecond // discovery takes a few ticks
-	col := sessions.session(t, hostsOf(t), readsAll).Collector
-	s, stop, err := start(ctx, col, t, true)
+	col := sessions.session(t, HostsOf(t), readsAll).Collector
+	s, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ func TestExplainPrintsACommandWithoutSecrets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Password: "hunter2"})
 		explain := func(statement string) program.Outcome {
-			return program.CommandWithDialer(t, sim.Dial, "explain", "--no-defaults", "-u", sim.User(), "--password=hunter2",
+			return runWithDialer(t, sim.Dial, "explain", "--no-defaults", "-u", sim.User(), "--password=hunter2",
 				"-D", "shop", "-e", statement, "--format", "json", sim.Addresses()[0])
 		}
 		got := explain("DELETE FROM order_items WHERE product_id = 7654321")
@@ -51,7 +51,7 @@ func TestExplainSendsFunctionsOnlyIfAskedAndTakesValues(t *testing.T) {
 		} {
 			args := []string{"explain", "--no-defaults", "-u", sim.User(), "--password=hunter2", "-D", "shop", "--format", "json"}
 			args = append(args, "-e", "SELECT * FROM order_items WHERE product_id = "+c.value, sim.Addresses()[0])
-			got := program.CommandWithDialer(t, sim.Dial, append(args, c.flags...)...)
+			got := runWithDialer(t, sim.Dial, append(args, c.flags...)...)
 			var out explained
 			if err := json.Unmarshal([]byte(got.Out), &out); err != nil || (out.Withheld != nil) != c.withheld ||
 				out.Typical != c.typical {

@@ -65,7 +65,7 @@ func (c *fleetConfig) connect(ctx context.Context, name string, prompt bool) (*f
 	if err != nil {
 		return nil, err
 	}
-	s := own.sessions.session(t, hostsOf(t), readsAll)
+	s := own.sessions.session(t, HostsOf(t), readsAll)
 	if err := s.start(ctx, true); err != nil {
 		own.Close()
 		return nil, err

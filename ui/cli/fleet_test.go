@@ -36,7 +36,7 @@ func TestAClusterThatFailsCostsOnlyItsOwnRow(t *testing.T) {
 	for _, name := range []string{"check", "report"} {
 		synctest.Test(t, func(t *testing.T) {
 			sim := simulate(t, demo.Options{Threads: 2})
-			got := program.CommandWithDialer(t, sim.Dial, name, "--all", "--format", "json", "--config", mixedFleet(t, sim))
+			got := runWithDialer(t, sim.Dial, name, "--all", "--format", "json", "--config", mixedFleet(t, sim))
 			var page struct {
 				Clusters []struct{ Cluster, Level string }
 			}
@@ -62,7 +62,7 @@ func TestCheckAllHasALineForEachCluster(t *testing.T) {
 		for args, want := range map[string][2]int{
 			"calm": {0, 1}, "calm typo": {3, 2}, "--format nagios calm typo": {3, 3}, "-psecret": {3, 0}, "nowhere": {3, 0}, "--watch": {3, 0},
 		} {
-			got := program.CommandWithDialer(t, sim.Dial,
+			got := runWithDialer(t, sim.Dial,
 				slices.Concat([]string{"check", "--all", "--config", mixedFleet(t, sim)}, strings.Fields(args))...)
 			if [2]int{got.Code, strings.Count(got.Out, "\n")} != want {
 				t.Errorf("%s: %+v", args, got)
@@ -100,7 +100,7 @@ func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 2})
 		text := fmt.Sprintf(section, "shop", sim.Addresses()[0], sim.User(), sim.Password()) +
 			fmt.Sprintf(section, "reports", sim.Addresses()[2], sim.User(), sim.Password())
-		if got := program.CommandWithDialer(t, sim.Dial, "check", "--all", "--config",
+		if got := runWithDialer(t, sim.Dial, "check", "--all", "--config",
 			program.File(t, "config.toml", text)); got.Code != 0 {
 			t.Errorf("%+v", got)
 		}
@@ -115,7 +115,7 @@ func TestAMistakeInOneSectionBlocksOnlyItsCluster(t *testing.T) {
 			code  int
 			names string
 		}{"calm": {0, "config.toml:8"}, "typo": {3, "pasword"}, "unlisted": {3, "config.toml:8"}} {
-			got := program.CommandWithDialer(t, sim.Dial, "check", "--config", mixedFleet(t, sim), name)
+			got := runWithDialer(t, sim.Dial, "check", "--config", mixedFleet(t, sim), name)
 			if got.Code != want.code || !strings.Contains(got.Err, want.names) {
 				t.Errorf("%s: %+v", name, got)
 			}

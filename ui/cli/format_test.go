@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
-
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestEveryCommandWithMachineOutputTakesFormatJSON(t *testing.T) {
@@ -34,9 +32,9 @@ func TestEveryCommandWithMachineOutputTakesFormatJSON(t *testing.T) {
 			mistakes = append(mistakes, "--format json -o shop.gtr")
 		}
 		for _, flags := range mistakes {
-			got := program.Command(t, append([]string{name, "--config", absent}, strings.Fields(flags)...)...)
+			got := runCommand(t, append([]string{name, "--config", absent}, strings.Fields(flags)...)...)
 			oneLine := got.Out == "" && strings.Count(got.Err, "\n") == 1
-			if !oneLine || !strings.Contains(got.Err, "--format") || got.Code != program.Command(t, name, "--no-such-flag").
+			if !oneLine || !strings.Contains(got.Err, "--format") || got.Code != runCommand(t, name, "--no-such-flag").
 				Code {
 				t.Errorf("%s %s: %+v", name, flags, got)
 			}

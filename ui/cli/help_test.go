@@ -16,7 +16,7 @@ import (
 
 func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 	for _, c := range commandsFrom(testRoot()) {
-		help := program.Command(t, strings.Fields(c.CommandPath() + " --help")[1:]...).Out
+		help := runCommand(t, strings.Fields(c.CommandPath() + " --help")[1:]...).Out
 		for line := range strings.SplitSeq(help, "\n") {
 			if len([]rune(line)) > 80 {
 				t.Errorf("%s: too long: %s", c.Name(), line)
@@ -24,7 +24,7 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 		}
 		own, _, connecting := strings.Cut(help, "-h, --host")
 		if connecting {
-			help += program.Command(t, "help", "connection").Out
+			help += runCommand(t, "help", "connection").Out
 		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			_, connects := f.Annotations[connectionKey]
@@ -37,14 +37,14 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 }
 
 func TestHelpFitsTwoScreens(t *testing.T) {
-	if lines := strings.Count(program.Command(t, "--help").Out, "\n"); lines > 2*24 {
+	if lines := strings.Count(runCommand(t, "--help").Out, "\n"); lines > 2*24 {
 		t.Errorf("it has %d lines", lines)
 	}
 }
 
 func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
 	const twoScreens = 56
-	first, help := program.Command(t, "--help").Out, program.Command(t, "help", commandsTopic).Out
+	first, help := runCommand(t, "--help").Out, runCommand(t, "help", commandsTopic).Out
 	if lines := strings.Count(first, "\n"); lines > twoScreens {
 		t.Errorf("the first help has %d lines", lines)
 	}
@@ -71,21 +71,21 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 	for topic, want := range map[string]string{
 		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K", "reference/keys": "K",
 		"../recover.md": "R",
-		"recover":       program.Command(t, "recover", "--help").Out,
-		"config init":   program.Command(t, "config", "init", "--help").Out,
+		"recover":       runCommand(t, "recover", "--help").Out,
+		"config init":   runCommand(t, "config", "init", "--help").Out,
 	} {
-		if got := program.Command(t, strings.Fields("help "+topic)...); got != (program.Outcome{Out: want}) {
+		if got := runCommand(t, strings.Fields("help "+topic)...); got != (program.Outcome{Out: want}) {
 			t.Errorf("help %s: %+v", topic, got)
 		}
 	}
 	for line, want := range map[string]string{
 		"help": "galeratop help emergency", "help recover": "galeratop help recover.md", "__complete help em": "emergency",
 	} {
-		if got := program.Command(t, strings.Fields(line)...); !strings.Contains(got.Out, want) {
+		if got := runCommand(t, strings.Fields(line)...); !strings.Contains(got.Out, want) {
 			t.Errorf("%s does not name %s: %+v", line, want, got)
 		}
 	}
-	if got := program.Command(t, "help", "nosuch"); got.Code != exitUsage ||
+	if got := runCommand(t, "help", "nosuch"); got.Code != exitUsage ||
 		!strings.Contains(got.Err, "emergency, recover.md, reference/keys") {
 		t.Errorf("an unknown topic: %+v", got)
 	}
@@ -96,18 +96,18 @@ func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
 	t.Cleanup(func() { manual.Files = before })
 	const section, topic = "## What is flow control?\n", "recover#what-is-flow-control"
 	manual.Files = fstest.MapFS{"docs/recover.md": {Data: []byte("# Overflow control\n" + section)}}
-	got := program.Command(t, "help", "Flow", "control")
+	got := runCommand(t, "help", "Flow", "control")
 	if got.Code != exitUsage || !strings.Contains(got.Err, topic) || strings.Contains(got.Err, "overflow") {
 		t.Errorf("by words: %+v", got)
 	}
-	if got := program.Command(t, "help", topic); got.Out != section {
+	if got := runCommand(t, "help", topic); got.Out != section {
 		t.Errorf("by the topic: %+v", got)
 	}
 }
 
 func helpOn(t *testing.T, words string) program.Outcome {
 	t.Helper()
-	return program.Command(t, append([]string{"help"}, strings.Fields(words)...)...)
+	return runCommand(t, append([]string{"help"}, strings.Fields(words)...)...)
 }
 
 func TestHelpKnowsEveryRule(t *testing.T) {
@@ -184,7 +184,7 @@ func TestHelpPutsTheBestSectionFirst(t *testing.T) {
 
 func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
 	t.Parallel()
-	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(program.Command(t, "man").Out)
+	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(runCommand(t, "man").Out)
 	for _, want := range []string{
 		".SH KEYS", ".SH FILES", ".SH EXAMPLES", ".SH EXIT STATUS",
 		".B -h, --host", ".B --client-defaults-file", ".SS galeratop config init",

@@ -56,7 +56,8 @@ func customCommands(t *config.Target) []console.UserCommand {
 	return out
 }
 
-func hostsOf(t *config.Target) inventory.Hosts {
+// HostsOf returns how the hosts of a target are reached.
+func HostsOf(t *config.Target) inventory.Hosts {
 	return inventory.Hosts{
 		Transport: wayOf(t), Name: t.HostOf, Custom: serviceCommands(t), User: t.ServerUser,
 		DefaultsFile: func(string) string { return t.ServerDefaults }, Manager: configuredManager(t),

@@ -19,7 +19,7 @@ stop = "service db 'now or never'"
 [clusters.plain]
 seeds = ["a"]
 `)
-	got := program.Command(t, "config", "check", "--config", toml)
+	got := runCommand(t, "config", "check", "--config", toml)
 	if got.Code != 0 {
 		t.Fatalf("%+v", got)
 	}

@@ -23,7 +23,7 @@ func TestASpaceAfterDashPNeitherShowsNorDialsThePassword(t *testing.T) {
 		return refuse(ctx, network, address)
 	}
 	for _, line := range []string{"-p hunter2 db1", "--password hunter2! db1", "-p hunter2 shop", "shop -p hunter2", "-h db1 -p hunter2"} {
-		got := program.CommandWithDialer(t, dial, append([]string{"record", "--config", toml}, strings.Fields(line)...)...)
+		got := runWithDialer(t, dial, append([]string{"record", "--config", toml}, strings.Fields(line)...)...)
 		if got.Code != exitUsage || strings.Contains(got.Out+got.Err, "hunter2") || !strings.Contains(got.Err, "space") {
 			t.Errorf("%s: %+v", line, got)
 		}
@@ -37,7 +37,7 @@ func TestAPasswordInAnAddressIsTakenOutOfTheProcessList(t *testing.T) {
 		if args := takeArgs(argv); args[1] != arg || strings.Contains(argv[2], "hunter2") {
 			t.Errorf("read %q, left %q", args, argv)
 		}
-		if got := program.Command(t, "accept", "--", arg); got.Code != exitUsage || strings.Contains(got.Err, "hunter2") {
+		if got := runCommand(t, "accept", "--", arg); got.Code != exitUsage || strings.Contains(got.Err, "hunter2") {
 			t.Errorf("%+v", got)
 		}
 	}

@@ -35,7 +35,7 @@ func TestLogsReadsAFolderWithoutAskingAServer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := program.CommandWithDialer(t, refuse, "logs", "--format", "json", "--privacy", "--zone", "db2.err=+02:00",
+	got := runWithDialer(t, refuse, "logs", "--format", "json", "--privacy", "--zone", "db2.err=+02:00",
 		"--zone", "UTC", dir)
 	a := accountOf(t, got)
 	if len(a.Nodes) != 2 || a.Nodes[0].From.Sub(a.Nodes[1].From) != 2*time.Hour || a.Nodes[1].FailedStarts != 1 {
@@ -64,7 +64,7 @@ func TestAMistakeWithLogsIsOneLine(t *testing.T) {
 		"db7.err":      {"--zone", "db7.err=UTC", log},
 		"host_command": {"--config", config, "shop"},
 	} {
-		got := program.CommandWithDialer(t, refuse, append([]string{"logs"}, args...)...)
+		got := runWithDialer(t, refuse, append([]string{"logs"}, args...)...)
 		oneLine := got.Out == "" && strings.Count(got.Err, "\n") == 1
 		if got.Code != exitUsage || !oneLine || !strings.Contains(got.Err, names) {
 			t.Errorf("%v: %+v", args, got)

@@ -32,7 +32,7 @@ func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
 		fmt.Sprintf(balancer, "maxscale", scale.Listen(t), standin.Basic, standin.Password))
 
 	args := []string{"check", "--config", config, "--format", "json", "-u", sim.User(), "--password=" + sim.Password(), "shop"}
-	got := program.CommandWithDialer(t, sim.Dial, args...)
+	got := runWithDialer(t, sim.Dial, args...)
 	var s model.Snapshot
 	if err := json.Unmarshal([]byte(got.Out), &s); err != nil || len(s.Balancers) != 2 ||
 		strings.Contains(got.Out+got.Err, standin.Password) {

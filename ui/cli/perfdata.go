@@ -9,8 +9,8 @@ import (
 	"github.com/galeratop/galeratop/model/galera"
 )
 
-// perfData renders Nagios performance data: label=value[unit];warn;crit;min;max. Unknown values are omitted.
-func perfData(s *model.Snapshot) string {
+// PerfData renders Nagios performance data: label=value[unit];warn;crit;min;max. Unknown values are omitted.
+func PerfData(s *model.Snapshot) string {
 	var queue model.Num
 	oldest, delay := replicaFigures(s)
 	var out strings.Builder

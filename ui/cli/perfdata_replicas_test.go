@@ -34,7 +34,8 @@ func TestPerfDataNeverPassesAnUnknownLagForNone(t *testing.T) {
 			n.Sample.Slow.Replication = &model.Replication{Sources: []model.Source{l}}
 			s.Nodes = append(s.Nodes, n)
 		}
-		got := slices.DeleteFunc(strings.Fields(perfData(s)), func(f string) bool { return !strings.HasPrefix(f, "replica_") })
+		isOther := func(f string) bool { return !strings.HasPrefix(f, "replica_") }
+		got := slices.DeleteFunc(strings.Fields(PerfData(s)), isOther)
 		if text := strings.NewReplacer("replica_", "", ";;;0", "").Replace(strings.Join(got, " ")); text != c.want {
 			t.Errorf("%s: %s, want %s", name, text, c.want)
 		}

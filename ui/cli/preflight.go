@@ -140,7 +140,7 @@ func aimPreflight(
 		}
 		o.Query = sessions.memberPoller(t)
 		o.Read = hostReader(t)
-		o.Hosts, o.Driver = new(hostsOf(t)), t.Driver
+		o.Hosts, o.Driver = new(HostsOf(t)), t.Driver
 		o.ByHand = len(t.Service[string(host.Start)]) == 0
 	}
 	if f.container != "" {
@@ -193,7 +193,7 @@ func overSSH(ctx context.Context, sessions sessionBuilder, o *gather.Options, t 
 	o.Transport, o.Host, o.Environ = wayOf(t), t.HostOf(t.Seeds[0]), nil
 	poll, seeds := sessions.memberPoller(t), t.Seeds
 	o.Query = func(ctx context.Context, _ []string) (*model.Snapshot, string) { return poll(ctx, seeds) }
-	o.Read, o.Hosts, o.Driver = hostReader(t), new(hostsOf(t)), t.Driver
+	o.Read, o.Hosts, o.Driver = hostReader(t), new(HostsOf(t)), t.Driver
 	id, err := remote.Identify(ctx, o.Transport, o.Host, host.Facts{DefaultsFile: o.DefaultsFile})
 	if err != nil {
 		return noAnswer("%w", err)
@@ -206,9 +206,9 @@ func overSSH(ctx context.Context, sessions sessionBuilder, o *gather.Options, t 
 func (a sessionBuilder) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
-		col := a.session(t, hostsOf(t), readsLogs).Collector
+		col := a.session(t, HostsOf(t), readsLogs).Collector
 		col.Demand(model.SubjectVariables | model.SubjectMembers)
-		s, stop, err := start(ctx, col, t, true)
+		s, stop, err := Start(ctx, col, t, true)
 		if err != nil {
 			return nil, err.Error()
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // literal marks a client's statement.
@@ -162,7 +161,7 @@ func plantSecrets(t *testing.T) (run func(settings, line string) string) {
 		for i := range args {
 			args[i] = os.Expand(args[i], func(name string) string { return words[name] })
 		}
-		got := program.CommandAt(t, home, sim.Dial, args...)
+		got := runAt(t, home, sim.Dial, args...)
 		if refused := strings.Contains(line, "--rows-of"); got.Out == "" && got.Code != exitOK && !refused {
 			t.Errorf("%s did not run: %+v", line, got)
 		}
@@ -217,7 +216,7 @@ func TestWhichSettingsSwitchPrivacyOnForAFile(t *testing.T) {
 		{".my.cnf", "[client]\nport=many", "", false, false},
 	} {
 		home := directoryWith(t, map[string]string{c.file: c.text, "slow.log": slowLog})
-		got := program.CommandAt(t, home, refuse, append(strings.Fields("top "+c.flag), home+"/slow.log")...)
+		got := runAt(t, home, refuse, append(strings.Fields("top "+c.flag), home+"/slow.log")...)
 		private, warns := !secrets.MatchString(got.Out), strings.Contains(got.Err, c.file)
 		if got.Code != exitOK || private != c.private || warns != c.warns {
 			t.Errorf("%+v: %+v", c, got)
@@ -229,7 +228,7 @@ func TestABrokenConfigurationLeavesCommandsWithoutStatementsAlone(t *testing.T) 
 	home := directoryWith(t, map[string]string{usualConfig: "privacy = "})
 	lines := []string{"help", "--version", "completion bash", "man", "config path", "forget", "demo --list"}
 	for _, line := range lines {
-		if got := program.CommandAt(t, home, refuse, strings.Fields(line)...); got.Code != exitOK || got.Err != "" {
+		if got := runAt(t, home, refuse, strings.Fields(line)...); got.Code != exitOK || got.Err != "" {
 			t.Errorf("%s: %d, %s", line, got.Code, got.Err)
 		}
 	}

@@ -62,7 +62,7 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 func (r printedRun) tryHelp(t *testing.T) {
 	t.Helper()
 	args := strings.Fields(strings.ReplaceAll(r.line, "PAGE", "hosts"))
-	if got := program.Command(t, args...); got.Code != exitOK || !strings.Contains(got.Out, r.shows) {
+	if got := runCommand(t, args...); got.Code != exitOK || !strings.Contains(got.Out, r.shows) {
 		t.Errorf("want %q, got %+v", r.shows, got)
 	}
 }

@@ -92,7 +92,7 @@ func runRecord(
 	if o.full {
 		col.Demand(model.SubjectDigests | model.SubjectSettings)
 	}
-	_, stop, err := start(ctx, col, t, true)
+	_, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return err
 	}

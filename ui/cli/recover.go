@@ -41,7 +41,7 @@ Without it: 0 the cluster is complete, 1 left before that, 7 refused.`
 
 func newRecoverCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
-	var o recoverOptions
+	var o RecoverOptions
 	c := &cobra.Command{
 		Use:     "recover [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Recover from a crash, a lost quorum or a split brain",
@@ -53,9 +53,9 @@ func newRecoverCommand(std *streams, res *resolver, sessions sessionBuilder) *co
 		return runRecover(ctx, std, res, sessions, f, o)
 	})
 	connectFlags(c.Flags(), &f)
-	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the next step and exit")
+	c.Flags().BoolVar(&o.Dry, "dry-run", false, "print the next step and exit")
 	c.Flags().BoolVar(&o.details, "details", false, "show all evidence and each line of progress at every step")
-	jsonFlags(c, &o.json)
+	jsonFlags(c, &o.JSON)
 	c.Flag("format").Usage += "; json only with --dry-run"
 	c.Flags().StringSliceVar(&o.keep, "keep", nil,
 		"keep the data of these nodes, as after a restore or a comparison, and rebuild all others by SST")
@@ -66,21 +66,22 @@ func newRecoverCommand(std *streams, res *resolver, sessions sessionBuilder) *co
 	return c
 }
 
-type recoverOptions struct {
-	dry, json, details bool
+// RecoverOptions has the flags of recover.
+type RecoverOptions struct {
+	Dry, JSON, details bool
 	keep               []string
 	copyDir            string
 }
 
 func runRecover(
-	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o recoverOptions,
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o RecoverOptions,
 ) error {
 	switch {
-	case o.json && !o.dry:
+	case o.JSON && !o.Dry:
 		return usage("--format json or --json requires --dry-run")
 	case o.copyDir != "" && !path.IsAbs(o.copyDir):
 		return usage("--copy-dir needs an absolute path on the nodes' hosts")
-	case !o.dry && !std.onTerminal():
+	case !o.Dry && !std.onTerminal():
 		return usage("recover asks before every step and needs a terminal; --dry-run prints the next step without one")
 	}
 	t, audit, err := procedureTarget(ctx, res, sessions.state(), f)
@@ -88,20 +89,20 @@ func runRecover(
 		return err
 	}
 	t.Refresh = procedureRefresh / 2 // each step waits for a sample
-	return recoverTarget(ctx, std, sessions, t, hostsOf(t), o, audit)
+	return recoverTarget(ctx, std, sessions, t, HostsOf(t), o, audit)
 }
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
 func recoverTarget(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
-	o recoverOptions, audit *actions.Audit,
+	o RecoverOptions, audit *actions.Audit,
 ) error {
 	hosts.CopyDir = strings.TrimRight(o.copyDir, "/")
-	supposes := o.dry && o.keep != nil
+	supposes := o.Dry && o.keep != nil
 	if supposes {
 		sessions.apart = sessions.state().partings.Scratch()
 	}
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, o.dry || o.keep != nil, 0)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, o.Dry || o.keep != nil, 0)
 	if err != nil {
 		return err
 	}
@@ -112,8 +113,8 @@ func recoverTarget(
 			return err
 		}
 	}
-	if o.dry {
-		return preview(std, w.Preview(ctx), o.json)
+	if o.Dry {
+		return preview(std, w.Preview(ctx), o.JSON)
 	}
 	w.Brief = !o.details
 	safe.Go(w.ReadInput)

@@ -47,7 +47,7 @@ func TestRecoverAndRollingOnlyGuideBesideEachManager(t *testing.T) {
 			}
 			audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 
-			err = rollTarget(t.Context(), a.std, a.sessions, target, hosts, rollingOptions{}, audit)
+			err = rollTarget(t.Context(), a.std, a.sessions, target, hosts, RollingOptions{}, audit)
 			restart := playbook.Commands(playbook.Restart, managed(sim.Addresses()[2]))[0].Line
 			if e, ok := errors.AsType[*exitError](err); !ok || e.code != exitRefused || !strings.Contains(out.String(), restart) {
 				t.Errorf("rolling under %s: %v\n%s", kind, err, &out)
@@ -60,7 +60,7 @@ func TestRecoverAndRollingOnlyGuideBesideEachManager(t *testing.T) {
 				time.Sleep(10 * time.Second)
 			}
 			out.Reset()
-			o := recoverOptions{dry: true, json: true}
+			o := RecoverOptions{Dry: true, JSON: true}
 			_ = recoverTarget(t.Context(), a.std, a.sessions, target, hosts, o, audit)
 			var m walkthrough.MoveJSON
 			err = json.Unmarshal(out.Bytes(), &m)

@@ -28,7 +28,7 @@ func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
 		"an unknown host":       {[]string{"recover", "--dry-run", "nosuchhost.invalid"}, 3, "nosuchhost.invalid"},
 		"an unknown cluster":    {[]string{"recover", "--dry-run", "nosuch.invalid", "other.invalid"}, 3, "unknown host"},
 	} {
-		if got := program.Command(t, c.args...); got.Code != c.code || !strings.Contains(got.Err, c.says) || got.Out != "" {
+		if got := runCommand(t, c.args...); got.Code != c.code || !strings.Contains(got.Err, c.says) || got.Out != "" {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -39,7 +39,7 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := "127.0.0.1:43306", "127.0.0.1:43307"
 		path := program.File(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
-		got := program.CommandWithDialer(t, refuse, "recover", "--dry-run", "--config", path, "shop")
+		got := runWithDialer(t, refuse, "recover", "--dry-run", "--config", path, "shop")
 		if got.Code != exitAsk || got.Err != "" {
 			t.Fatalf("%+v", got)
 		}
@@ -55,7 +55,7 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 				t.Errorf("a line of %d columns: %s", len(line), line)
 			}
 		}
-		got = program.CommandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
+		got = runWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
 		var m walkthrough.MoveJSON
 		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != exitAsk || m.Version != 1 {
 			t.Fatalf("%v %+v", err, got)

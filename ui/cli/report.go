@@ -131,9 +131,9 @@ func gatherReport(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o reportOptions, schemas []string,
 ) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
-	hosts := hostsOf(t)
+	hosts := HostsOf(t)
 	col := sessions.session(t, hosts, readsAll).Collector
-	s, stop, err := start(ctx, col, t, true)
+	s, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func TestCheckWritableLeavesNoTrace(t *testing.T) {
 func TestAMistypedFlagIsNotACriticalVerdict(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"check", "report", "verify"} {
-		if got := program.Command(t, name, "--fromat"); got.Code != exitUnknown {
+		if got := runCommand(t, name, "--fromat"); got.Code != exitUnknown {
 			t.Errorf("%s exits with %d", name, got.Code)
 		}
 	}

@@ -37,15 +37,16 @@ elsewhere.`
 
 var errNothingToAbort = usage("there is no rolling restart to abort")
 
-type rollingOptions struct {
+// RollingOptions has the flags of rolling.
+type RollingOptions struct {
 	dry, abort, upgrade bool
-	drain, settle       time.Duration
+	Drain, Settle       time.Duration
 	stoppable           string // the node to wait for
 	timeout             time.Duration
 }
 
 // validate rejects flags that would be ignored. An empty node, as from an unset variable, must not start a restart.
-func (o *rollingOptions) validate(given func(flag string) bool) error {
+func (o *RollingOptions) validate(given func(flag string) bool) error {
 	waits := given("wait-stoppable")
 	switch {
 	case !waits && given("timeout"):
@@ -64,7 +65,7 @@ func (o *rollingOptions) validate(given func(flag string) bool) error {
 
 func newRollingCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
-	var o rollingOptions
+	var o RollingOptions
 	c := &cobra.Command{
 		Use:     "rolling [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Restart or upgrade the servers one at a time",
@@ -82,8 +83,10 @@ func newRollingCommand(std *streams, res *resolver, sessions sessionBuilder) *co
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the order and the first step, and change nothing")
 	c.Flags().BoolVar(&o.abort, "abort", false, "end a rolling restart in progress, and offer to undo what is left")
 	c.Flags().BoolVar(&o.upgrade, "upgrade", false, "run the configured upgrade command while a server is stopped")
-	c.Flags().DurationVar(&o.drain, "drain", rolling.DefaultDrain, "how long clients get to leave a drained node; 0 skips draining")
-	c.Flags().DurationVar(&o.settle, "settle", rolling.DefaultSettle, "how long to wait after a node has rejoined before the next one")
+	c.Flags().DurationVar(&o.Drain, "drain", rolling.DefaultDrain,
+		"how long clients get to leave a drained node; 0 skips draining")
+	c.Flags().DurationVar(&o.Settle, "settle", rolling.DefaultSettle,
+		"how long to wait after a node has rejoined before the next one")
 	c.Flags().StringVar(&o.stoppable, "wait-stoppable", "", "only wait until this `node` may be stopped")
 	c.Flags().DurationVar(&o.timeout, "timeout", defaultStopTimeout, "how long --wait-stoppable waits")
 	privacyFlag(c.Flags(), &f)
@@ -91,7 +94,7 @@ func newRollingCommand(std *streams, res *resolver, sessions sessionBuilder) *co
 }
 
 func runRolling(
-	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o rollingOptions,
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o RollingOptions,
 ) error {
 	asks := !o.dry && o.stoppable == ""
 	if asks && !std.onTerminal() {
@@ -101,13 +104,13 @@ func runRolling(
 	if err != nil {
 		return err
 	}
-	return rollTarget(ctx, std, sessions, t, hostsOf(t), o, audit)
+	return rollTarget(ctx, std, sessions, t, HostsOf(t), o, audit)
 }
 
 // rollTarget guides the operator through a rolling restart.
 func rollTarget(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
-	o rollingOptions, audit *actions.Audit,
+	o RollingOptions, audit *actions.Audit,
 ) error {
 	if o.stoppable != "" {
 		return awaitStoppable(ctx, std, sessions, t, hosts, o, audit)
@@ -121,7 +124,7 @@ func rollTarget(
 	}
 	defer stop()
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: w.Runner.Options.Session}
-	guide.Request(rolling.Order{Upgrade: o.upgrade, Drain: o.drain, Settle: o.settle})
+	guide.Request(rolling.Order{Upgrade: o.upgrade, Drain: o.Drain, Settle: o.Settle})
 	w.Guide = guide
 	m, err := w.AwaitOrder(ctx)
 	if err != nil {

@@ -39,20 +39,22 @@ func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
 		"no yes in advance": {[]string{"rolling", "--yes", "h"}, 2, "--yes"},
 		"an unknown host":   {[]string{"rolling", "--dry-run", "nosuchhost.invalid"}, 3, "nosuchhost.invalid"},
 	} {
-		if got := program.Command(t, c.args...); got.Code != c.code || !strings.Contains(got.Err, c.says) || got.Out != "" {
+		if got := runCommand(t, c.args...); got.Code != c.code || !strings.Contains(got.Err, c.says) || got.Out != "" {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }
 
 // runRollingRestart runs the rolling command on a simulated cluster and types the answers.
-func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
+func runRollingRestart(
+	t *testing.T, sim *demo.Cluster, audit *actions.Audit, o RollingOptions, answers ...string,
+) (string, error) {
 	t.Helper()
 	return rollWith(t, sim, demoHosts(sim), audit, o, &program.Typist{Answers: answers})
 }
 
 func rollWith(
-	t *testing.T, sim *demo.Cluster, hosts inventory.Hosts, audit *actions.Audit, o rollingOptions, out *program.Typist,
+	t *testing.T, sim *demo.Cluster, hosts inventory.Hosts, audit *actions.Audit, o RollingOptions, out *program.Typist,
 ) (string, error) {
 	t.Helper()
 	path := program.File(t, "config.toml",
@@ -93,7 +95,7 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Speed: 5})
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-		o := rollingOptions{drain: time.Second, settle: time.Second}
+		o := RollingOptions{Drain: time.Second, Settle: time.Second}
 		dry := o
 		dry.dry = true
 		text, err := runRollingRestart(t, sim, audit, dry)
@@ -122,7 +124,7 @@ func TestARollingRestartShowsTheBalancersCommandsAndWhatItLeavesOut(t *testing.T
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 2, Balancing: group.Balancing{Balancers: 2, OneWriter: true, Pooled: true}})
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-		text, err := runRollingRestart(t, sim, audit, rollingOptions{drain: time.Hour, dry: true})
+		text, err := runRollingRestart(t, sim, audit, RollingOptions{Drain: time.Hour, dry: true})
 		words := strings.Join(strings.Fields(text), " ")
 		for _, command := range []string{"writes/db1 state drain", "shutdown sessions server reads/db2", "writes/db3 state ready"} {
 			if err != nil || strings.Count(words, command) != 2 {
@@ -130,7 +132,7 @@ func TestARollingRestartShowsTheBalancersCommandsAndWhatItLeavesOut(t *testing.T
 			}
 		}
 		// The clients never leave, so it is interrupted while it waits for them.
-		text, err = runRollingRestart(t, sim, audit, rollingOptions{drain: time.Hour}, "shop")
+		text, err = runRollingRestart(t, sim, audit, RollingOptions{Drain: time.Hour}, "shop")
 		if !errors.Is(err, walkthrough.ErrLeft) || !strings.Contains(text, "IS STILL OUT at lb1 and lb2") {
 			t.Errorf("%v\n%s", err, text)
 		}
@@ -159,7 +161,7 @@ func TestWithoutHostsARollingRestartIsRefusedBeforeItDrains(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 3})
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 		for _, dry := range []bool{true, false} {
-			o := rollingOptions{drain: time.Second, dry: dry}
+			o := RollingOptions{Drain: time.Second, dry: dry}
 			text, err := rollWith(t, sim, inventory.Hosts{}, audit, o, &program.Typist{Answers: []string{"shop", "q"}})
 			exit, ok := errors.AsType[*exitError](err)
 			if !ok || exit.code != exitRefused || !strings.Contains(text, "host_command") || journalOf(t, audit) != "" {
@@ -175,7 +177,7 @@ func TestADryRunFailsWhileTheClusterNeedsARecovery(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 3})
 		must(t, sim.Do(demo.Action{Do: demo.Crash, Node: "db3"}))
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-		text, err := runRollingRestart(t, sim, audit, rollingOptions{drain: time.Second, dry: true})
+		text, err := runRollingRestart(t, sim, audit, RollingOptions{Drain: time.Second, dry: true})
 		if exit, ok := errors.AsType[*exitError](err); !ok || exit.code != exitRefused {
 			t.Errorf("%v\n%s", err, text)
 		}
@@ -198,7 +200,7 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				sim := simulate(t, demo.Options{Threads: 4, Seed: 4, Speed: 5})
 				audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
-				o := rollingOptions{drain: 5 * time.Second, settle: time.Second}
+				o := RollingOptions{Drain: 5 * time.Second, Settle: time.Second}
 				text, err := rollWith(t, sim, demoHosts(sim), audit, o,
 					&program.Typist{Answers: c.answers, InterruptAt: c.interruptAt})
 				_, end, _ := strings.Cut(text[strings.LastIndex(text, "q leaves:"):], "LEFT")
@@ -252,7 +254,7 @@ func TestARollingRestartReturnsItsNodeWhenClientsHaveNoOther(t *testing.T) {
 					time.Sleep(time.Minute) // on synctest's clock
 					return c.signal
 				}
-				text, err := rollWith(t, sim, demoHosts(sim), audit, rollingOptions{drain: time.Hour}, hands)
+				text, err := rollWith(t, sim, demoHosts(sim), audit, RollingOptions{Drain: time.Hour}, hands)
 				if ran := journalOf(t, audit); err == nil || ran != c.ran {
 					t.Errorf("%v after %s\n%s", err, ran, text)
 				}

@@ -23,7 +23,7 @@ const (
 // the latest moment of a yes.
 func awaitStoppable(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
-	o rollingOptions, audit *actions.Audit,
+	o RollingOptions, audit *actions.Audit,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
@@ -39,7 +39,7 @@ func awaitStoppable(
 	}
 	defer stop()
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: w.Runner.Options.Session}
-	guide.Request(rolling.Order{Upgrade: o.upgrade, Settle: o.settle})
+	guide.Request(rolling.Order{Upgrade: o.upgrade, Settle: o.Settle})
 	for {
 		s, updated := w.Runner.Observed()
 		discovered := s.Tick >= discoveryTicks
@@ -65,7 +65,7 @@ func awaitStoppable(
 	}
 }
 
-func notStoppable(ctx context.Context, o rollingOptions, why string) error {
+func notStoppable(ctx context.Context, o RollingOptions, why string) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return &exitError{exitFailed, fmt.Errorf("interrupted; do not stop %s: %s", o.stoppable, why)}
 	}

@@ -21,7 +21,7 @@ func TestWaitingForANodeRejectsFlagsThatItWouldIgnore(t *testing.T) {
 		{"--wait-stoppable", "db1", "--timeout", "0"},
 		{"--timeout", "1m", "--dry-run"},
 	} {
-		got := program.Command(t, append([]string{"rolling", program.ClosedPort(t)}, flags...)...)
+		got := runCommand(t, append([]string{"rolling", program.ClosedPort(t)}, flags...)...)
 		if got.Code != exitUsage {
 			t.Errorf("%q: %+v", flags, got)
 		}
@@ -30,7 +30,7 @@ func TestWaitingForANodeRejectsFlagsThatItWouldIgnore(t *testing.T) {
 
 func TestWaitingForANodeThatNobodyReachesEndsWithANo(t *testing.T) {
 	t.Parallel()
-	got := program.Command(t, "rolling", "--wait-stoppable", "db1", "--timeout", "300ms", program.ClosedPort(t))
+	got := runCommand(t, "rolling", "--wait-stoppable", "db1", "--timeout", "300ms", program.ClosedPort(t))
 	if got.Code != exitRefused || got.Out != "" {
 		t.Errorf("%+v", got)
 	}
@@ -41,7 +41,7 @@ func TestWaitingForANodeEndsWhenItMayBeStopped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim, audit := simulate(t, demo.Options{Threads: 4, Seed: 5}), actiontest.TempAudit(t)
 		wait := func(node string, timeout time.Duration) (code int) {
-			o := rollingOptions{stoppable: node, timeout: timeout, settle: time.Second}
+			o := RollingOptions{stoppable: node, timeout: timeout, Settle: time.Second}
 			_, err := rollWith(t, sim, inventory.Hosts{}, audit, o, &program.Typist{})
 			if exit, ok := errors.AsType[*exitError](err); ok {
 				t.Log(err)

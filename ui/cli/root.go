@@ -63,7 +63,7 @@ func runLive(
 	if err != nil {
 		return err
 	}
-	s := sessions.session(t, hostsOf(t), readsAll)
+	s := sessions.session(t, HostsOf(t), readsAll)
 	if err := s.start(ctx, wait); err != nil {
 		return err
 	}

@@ -225,7 +225,7 @@ func defineTables(
 	if err != nil {
 		return err
 	}
-	s, stop, err := start(ctx, sessions.quietCollector(t), t, false)
+	s, stop, err := Start(ctx, sessions.quietCollector(t), t, false)
 	if err != nil {
 		return err
 	}

@@ -22,11 +22,11 @@ func trackLosses(
 ) (*model.Snapshot, error) {
 	col := sessions.quietCollector(t)
 	col.Demand(model.SubjectVariables)
-	first, stop, err := start(ctx, col, t, false)
+	first, stop, err := Start(ctx, col, t, false)
 	if err != nil {
 		return nil, err
 	}
-	s, hosts, store := awaitMembers(ctx, col, first), hostsOf(t), sessions.state().partings
+	s, hosts, store := awaitMembers(ctx, col, first), HostsOf(t), sessions.state().partings
 	stop()
 	err = salvage.Tracker{Store: store, Hosts: &hosts, Driver: t.Driver}.Refresh(ctx, s)
 	if !t.ReadOnly {
@@ -98,7 +98,7 @@ func dismissLosses(ctx context.Context, std *streams, res *resolver, sessions se
 	if err != nil {
 		return err
 	}
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, hostsOf(t), audit, true, 0)
+	w, stop, err := startWalkthrough(ctx, std, sessions, t, HostsOf(t), audit, true, 0)
 	if err != nil {
 		return err
 	}

@@ -144,7 +144,7 @@ func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
 			t.Fatal(err)
 		}
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
-		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(),
+		got := runWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0])
 		var snapshot map[string]any
 		if err := json.Unmarshal([]byte(got.Out), &snapshot); err != nil {

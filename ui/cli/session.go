@@ -103,7 +103,7 @@ func (a sessionBuilder) session(t *config.Target, hosts inventory.Hosts, reads h
 
 // watchingSession is for a command that runs for months, and says on standard error what it has read again.
 func (a sessionBuilder) watchingSession(std *streams, t *config.Target) *session {
-	return a.sessionTelling(t, hostsOf(t), readsAll, func(text string) { std.warn(model.Printable(text, 500)) })
+	return a.sessionTelling(t, HostsOf(t), readsAll, func(text string) { std.warn(model.Printable(text, 500)) })
 }
 
 func (a sessionBuilder) sessionTelling(
@@ -145,7 +145,7 @@ func (a sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts
 func (s *session) start(ctx context.Context, wait bool) (err error) {
 	polling, started := pastSignals(ctx)
 	defer started()
-	s.first, s.stop, err = start(polling, s.Collector, s.target, wait)
+	s.first, s.stop, err = Start(polling, s.Collector, s.target, wait)
 	return err
 }
 

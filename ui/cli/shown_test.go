@@ -41,6 +41,8 @@ func TestReferenceOfOutputs(t *testing.T) {
 				time.Sleep(wait)
 			}
 		}
-		return program.Shown(t, config, sim.Dial, e.Commands)
+		return program.Shown(t, config, e.Commands, func(args []string) program.Outcome {
+			return runWith(t, Setup{Dial: sim.Dial}, args)
+		})
 	}))
 }

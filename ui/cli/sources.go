@@ -35,7 +35,7 @@ func namesFiles(env config.Env, f *config.Flags) bool {
 // quietCollector returns a collector that reads no logs.
 func (a sessionBuilder) quietCollector(t *config.Target) *collector.Collector {
 	o := a.collectorOptions(t, inventory.Hosts{})
-	o.Identify = identifier(t, hostsOf(t))
+	o.Identify = identifier(t, HostsOf(t))
 	return a.newSession(t, inventory.Hosts{}, o, readsLogs).Collector
 }
 
@@ -43,7 +43,7 @@ func (a sessionBuilder) quietCollector(t *config.Target) *collector.Collector {
 func (a sessionBuilder) membersWithHosts(
 	ctx context.Context, t *config.Target, files string,
 ) (*inventory.Hosts, *model.Snapshot, error) {
-	hosts := hostsOf(t)
+	hosts := HostsOf(t)
 	if !hosts.Known() {
 		const text = "%s has no host_command, so its %s cannot be fetched: add --ssh, or name copies of them"
 		return nil, nil, usage(text, cmp.Or(t.Cluster, "the cluster"), files)
@@ -55,7 +55,7 @@ func (a sessionBuilder) membersWithHosts(
 func (a sessionBuilder) findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	col := a.quietCollector(t)
 	col.Demand(model.SubjectVariables)
-	first, stop, err := start(ctx, col, t, true)
+	first, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}

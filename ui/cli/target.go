@@ -126,9 +126,11 @@ func balancersOf(t *config.Target) []balancer.Client {
 	return clients
 }
 
-// start runs the collector until stop is called. It returns once the seeds have answered or failed; see startupError
+// Start runs the collector until stop is called. It returns once the seeds have answered or failed; see startupError
 // for when that is an error.
-func start(ctx context.Context, c *collector.Collector, t *config.Target, wait bool) (first *model.Snapshot, stop func(), err error) {
+func Start(
+	ctx context.Context, c *collector.Collector, t *config.Target, wait bool,
+) (first *model.Snapshot, stop func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	safe.Go(func() {

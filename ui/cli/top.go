@@ -109,7 +109,7 @@ func rankNow(
 	col := sessions.quietCollector(t)
 	col.Demand(top.Demand)
 	col.SetInterval(time.Second)
-	_, stop, err := start(ctx, col, t, false)
+	_, stop, err := Start(ctx, col, t, false)
 	if err != nil {
 		return nil, err
 	}

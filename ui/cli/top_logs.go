@@ -71,7 +71,7 @@ func rankLogsOnHosts(
 	if err != nil {
 		return nil, err
 	}
-	l, hosts, now := slowLogs{options: o, progress: std.newProgress()}, hostsOf(t), time.Now()
+	l, hosts, now := slowLogs{options: o, progress: std.newProgress()}, HostsOf(t), time.Now()
 	defer l.progress.clear()
 	if l.period, l.turn, err = o.times(now); err != nil {
 		return nil, err

@@ -20,9 +20,9 @@ func TestTopRanksAClusterAndItsRecording(t *testing.T) {
 		sim, path := simulate(t, demo.Options{Scenario: "bad-deployment"}), filepath.Join(t.TempDir(), "a.gtr")
 		time.Sleep(30 * time.Second)
 		on := []string{"--no-defaults", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}
-		program.CommandWithDialer(t, sim.Dial, append([]string{"record", "--for=20s", "-o", path}, on...)...)
+		runWithDialer(t, sim.Dial, append([]string{"record", "--for=20s", "-o", path}, on...)...)
 		for _, args := range [][]string{append(on, "--for=5s"), {"--since=10s", path}} {
-			got := program.CommandWithDialer(t, sim.Dial, append([]string{"top", "--format=json"}, args...)...)
+			got := runWithDialer(t, sim.Dial, append([]string{"top", "--format=json"}, args...)...)
 			var r top.Ranking
 			if err := json.Unmarshal([]byte(got.Out), &r); err != nil || r.Distinct == 0 {
 				t.Fatalf("%v: %+v", err, got)

@@ -115,9 +115,9 @@ func verifyCode(r *verify.Result) int {
 func compareRows(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o verifyOptions,
 ) (*verify.Result, *model.Snapshot, error) {
-	hosts := hostsOf(t)
+	hosts := HostsOf(t)
 	col := sessions.session(t, hosts, readsLogs).Collector
-	s, stop, err := start(ctx, col, t, true)
+	s, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, nil, err
 	}

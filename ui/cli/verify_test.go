@@ -10,7 +10,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -79,7 +78,7 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		args := []string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}
-		got := program.CommandWithDialer(t, sim.Dial, slices.Concat(args, sim.Addresses())...)
+		got := runWithDialer(t, sim.Dial, slices.Concat(args, sim.Addresses())...)
 		var r verify.Result
 		if err := json.Unmarshal([]byte(got.Out), &r); err != nil {
 			t.Fatal(err, got.Err)

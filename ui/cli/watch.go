@@ -53,7 +53,7 @@ func runWatch(
 	}
 	on := sessions.watchingSession(std, t)
 	col := on.Collector
-	_, stop, err := start(ctx, col, t, true)
+	_, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
@@ -163,7 +162,7 @@ func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(),
+		got := runWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0])
 		text, data, found := strings.Cut(strings.TrimSuffix(got.Out, "\n"), "|")
 		if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
@@ -198,7 +197,7 @@ func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		// A verdict takes three samples, half a second apart.
-		if got := program.CommandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(),
+		if got := runWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0]); got.Code != exitUnknown {
 			t.Errorf("%+v", got)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // drillDeed is what is done in a round. Nobody types the words that override a refusal.
@@ -172,11 +172,11 @@ func (r *round) reloads() {
 
 // console starts one that has seen nothing yet.
 func (r *round) console() (c *actiontest.Console, stop func()) {
-	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(r.Context(), labtest.Target(r.T, a, r.cluster, r.front.toml()), labtest.Hosts(r.cluster),
-		drillAudit(), true, 0)
+	a := cli.New(cli.Setup{Out: io.Discard, Err: io.Discard})
+	runner, stop, err := a.Runner(r.Context(), labtest.Target(r.T, a, r.cluster, r.front.toml()),
+		labtest.Hosts(r.cluster), drillAudit(), true)
 	must(r.T, err)
-	return &actiontest.Console{T: r.T, Runner: w.Runner}, stop
+	return &actiontest.Console{T: r.T, Runner: runner}, stop
 }
 
 func (r *round) plan(c *actiontest.Console, id string, n *cluster.Node) *actions.Plan {

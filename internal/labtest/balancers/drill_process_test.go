@@ -17,7 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -49,7 +49,7 @@ func runDrillOrder(text string) error {
 	if err := json.Unmarshal([]byte(text), &o); err != nil {
 		return err
 	}
-	ctx, a := context.Background(), inprocess.New(inprocess.Setup{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
+	ctx, a := context.Background(), cli.New(cli.Setup{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
 	target, err := a.Target(ctx, config.Flags{ConfigFile: o.Config, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
 		return err
@@ -57,9 +57,9 @@ func runDrillOrder(text string) error {
 	hosts := labtest.Hosts(nil)
 	hosts.Transport.Through, hosts.DefaultsFile = o.callHost, func(address string) string { return o.DefaultsFiles[address] }
 	if o.Procedure == "recover" {
-		return a.Recover(ctx, target, hosts, inprocess.Recover{}, drillAudit())
+		return a.Recover(ctx, target, hosts, cli.RecoverOptions{}, drillAudit())
 	}
-	return a.Roll(ctx, target, hosts, inprocess.Rolling{Drain: 5 * time.Second, Settle: 3 * time.Second}, drillAudit())
+	return a.Roll(ctx, target, hosts, cli.RollingOptions{Drain: 5 * time.Second, Settle: 3 * time.Second}, drillAudit())
 }
 
 func (o *drillOrder) callHost(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
@@ -332,7 +333,7 @@ func (l *frontLab) clients(lb int, on string) {
 func (l *frontLab) expect(rule string, level model.Level, facts ...string) *model.Snapshot {
 	l.Helper()
 	began := time.Now()
-	got := program.Command(l.T, "check", "--config", l.config, "--format", "json", "shop")
+	got := labtest.Command(l.T, "check", "--config", l.config, "--format", "json", "shop")
 	s, err := model.ReadSnapshot([]byte(got.Out))
 	if err != nil {
 		l.Fatal(err, got)

@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 	"github.com/galeratop/galeratop/ui/serve"
 )
@@ -39,7 +39,7 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *labtest.Front {
 		flags := config.Flags{ConfigFile: path, Args: []string{name}, NoDefaults: true}
 		var o serve.Options
 		o.ReadOnly = true
-		a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
+		a := cli.New(cli.Setup{Out: io.Discard, Err: io.Discard})
 		serving.Go(func() {
 			if err := a.Serve(ctx, flags, listen, o); err != nil {
 				t.Error(err)
@@ -63,7 +63,7 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 		fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", c.Node(1).Address)+f.TOML())
 	calm := func() {
 		t.Helper()
-		got := program.Command(t, "check", "--config", path, "shop")
+		got := labtest.Command(t, "check", "--config", path, "shop")
 		t.Log(got.Out)
 		if got.Code != program.ExitOK {
 			t.Error("a false alarm")

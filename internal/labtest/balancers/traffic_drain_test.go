@@ -17,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // clientThrough connects through a balancer, and stays connected like a client of a pool.
@@ -52,15 +52,15 @@ func readyAgent(t *testing.T) string {
 // actOnLab runs an action on db1 as a console that has just started would.
 func actOnLab(t *testing.T, c *cluster.Cluster, f *labtest.Front, id string) actions.Result {
 	t.Helper()
-	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(t.Context(), labtest.Target(t, a, c, f.TOML()), inventory.Hosts{},
-		actiontest.TempAudit(t), false, 0)
+	a := cli.New(cli.Setup{Out: io.Discard, Err: io.Discard})
+	runner, stop, err := a.Runner(t.Context(), labtest.Target(t, a, c, f.TOML()), inventory.Hosts{},
+		actiontest.TempAudit(t), false)
 	actiontest.Must(t, err)
 	defer stop()
-	console := &actiontest.Console{T: t, Runner: w.Runner}
+	console := &actiontest.Console{T: t, Runner: runner}
 	var p *actions.Plan
 	console.Until(id+" of db1 can be run", func(s *model.Snapshot) bool {
-		p = nodes.Plan(s, w.Runner.Options.Session, console.NodeID("db1"), id, "")
+		p = nodes.Plan(s, runner.Options.Session, console.NodeID("db1"), id, "")
 		return p.Refusal() == ""
 	})
 	result, _ := console.RunPlan(p)
@@ -116,7 +116,7 @@ func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
 	dead := "[[clusters.shop.balancers]]\nname = \"lb3\"\nkind = \"haproxy\"\naddress = \"" + program.ClosedPort(t) +
 		"\"\n"
 	p := &labtest.Person{Side: "db2", Again: 30, Words: []string{"go on without lb3"}, More: f.TOML() + dead}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)

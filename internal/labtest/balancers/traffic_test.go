@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // clustercheck starts a check that passes a node in state 4, and returns the options with which HAProxy asks it.
@@ -42,10 +42,10 @@ func rollLab(t *testing.T, c *cluster.Cluster, more string) {
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	out := &program.Typist{Answers: []string{"shop", "q"}, Input: hands}
-	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
+	a := cli.New(cli.Setup{In: in, Out: out, Err: io.Discard})
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
-	o := inprocess.Rolling{Drain: 5 * time.Second, Settle: 3 * time.Second}
+	o := cli.RollingOptions{Drain: 5 * time.Second, Settle: 3 * time.Second}
 	if err := a.Roll(ctx, labtest.Target(t, a, c, more), labtest.Hosts(c), o, actiontest.TempAudit(t)); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}

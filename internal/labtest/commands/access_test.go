@@ -24,7 +24,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -36,7 +36,7 @@ func TestGettingIntoARealCluster(t *testing.T) {
 	t.Run("certificates name hosts", func(t *testing.T) { certifiedNames(t, c, hosts) })
 	t.Run("TLS is required", func(t *testing.T) {
 		labtest.Exec(t, c.Node(1), "SET GLOBAL require_secure_transport = ON")
-		got := program.CommandWithDialer(t, nil, "check", "--no-defaults", "--skip-ssl", "-umon", "--password=mon",
+		got := labtest.CommandWithDialer(t, nil, "check", "--no-defaults", "--skip-ssl", "-umon", "--password=mon",
 			c.Node(1).Address)
 		if got.Code != program.ExitUnknown || !strings.Contains(got.Err, "require_secure_transport") {
 			t.Errorf("%+v", got)
@@ -76,7 +76,7 @@ func (h hostTable) watch(t *testing.T, f config.Flags) (*collector.Collector, *m
 	must(t, err)
 	target.Dial = h.dial
 	col := collector.New(collector.Options{Seeds: target.Seeds, Driver: target.Driver, Resolve: h.resolve})
-	s, stop, err := inprocess.Start(t.Context(), col, target, true)
+	s, stop, err := cli.Start(t.Context(), col, target, true)
 	must(t, err)
 	t.Cleanup(stop)
 	return col, col.Settle(t.Context(), s)

@@ -16,12 +16,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -74,7 +75,7 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 	c := cluster.Start(t, 3)
 	b := newBastion(t)
 	check := func() program.Outcome {
-		return program.Command(t, "check", "--via", "bastion", "-u", "mon", "-pmon", c.Node(1).Address)
+		return labtest.Command(t, "check", "--via", "bastion", "-u", "mon", "-pmon", c.Node(1).Address)
 	}
 	if got := check(); got.Code != 0 || !strings.Contains(got.Out, "3 of 3") || len(b.logins()) != 1 {
 		t.Errorf("%d logins: %+v", len(b.logins()), got)
@@ -87,13 +88,13 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	a := inprocess.New(inprocess.Setup{Err: t.Output()})
+	a := cli.New(cli.Setup{Err: t.Output()})
 	defer a.Close()
 	flags := config.Flags{Args: c.Addresses()[:1], Via: "bastion", NoDefaults: true, User: "mon", Password: "mon"}
 	target, err := a.Target(ctx, flags)
 	must(t, err)
-	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
-	_, stop, err := inprocess.Start(ctx, col, target, true)
+	col := cli.CollectorOf(target)
+	_, stop, err := cli.Start(ctx, col, target, true)
 	must(t, err)
 	defer stop()
 	await := func(want string) (last *model.Snapshot) {
@@ -138,7 +139,7 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 	port := b.listen(t)
 	t.Run("commands for hosts share the login", func(t *testing.T) {
 		before := len(b.logins())
-		way := host.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: inprocess.HostsOf(target).Transport.Proxy}
+		way := host.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: cli.HostsOf(target).Transport.Proxy}
 		run := func() error {
 			_, err := way.Run(ctx, "127.0.0.1", host.Command{Argv: []string{"true"}})
 			return err

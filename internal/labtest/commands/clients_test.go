@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // clientsLab is a cluster with a table, and an account that has only PROCESS.
@@ -169,7 +169,7 @@ func TestCheckAllSeesARealSourceHangAndAKnownClusterDown(t *testing.T) {
 		path := program.File(t, "config.toml",
 			fmt.Sprintf("[clusters.lab]\nseeds = [%q]\nuser = 'least'\npassword = %q\n", address, password))
 		var out bytes.Buffer
-		a := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &out})
+		a := cli.New(cli.Setup{In: strings.NewReader(""), Out: &out, Err: &out})
 		code := a.Run(t.Context(), []string{"check", "--all", "--no-defaults", "--config", path})
 		if t.Log(out.String()); code != want {
 			t.Errorf("%s: exit code %d", what, code)

@@ -17,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -29,9 +29,9 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 	flags := config.Flags{Args: addresses, NoDefaults: true, User: "galeratop", Password: "...", PasswordSet: true}
 	target, err := config.Resolve(ctx, flags, config.OSEnv())
 	must(t, err)
-	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
+	col := cli.CollectorOf(target)
 	col.Demand(model.SubjectLocks | model.SubjectDigests | model.SubjectTransactions | model.SubjectMembers)
-	_, stop, err := inprocess.Start(ctx, col, target, true)
+	_, stop, err := cli.Start(ctx, col, target, true)
 	must(t, err)
 	defer stop()
 	for ctx.Err() == nil {

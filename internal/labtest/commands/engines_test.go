@@ -35,7 +35,7 @@ func countedBy(t *testing.T, c *cluster.Cluster, user, schema string, code int) 
 	t.Helper()
 	login := append([]string{"-u", user, "-p" + user}, c.Addresses()...)
 	var compared verify.Result
-	got := program.Command(t, append([]string{"verify", "--json", "--table", schema}, login...)...)
+	got := labtest.Command(t, append([]string{"verify", "--json", "--table", schema}, login...)...)
 	must(t, json.Unmarshal([]byte(got.Out), &compared))
 	if got.Code != code || len(compared.Outliers) > 0 {
 		t.Errorf("verify ends with %d: %s", got.Code, got.Out)
@@ -45,7 +45,7 @@ func countedBy(t *testing.T, c *cluster.Cluster, user, schema string, code int) 
 		tables[table.Name] = table
 	}
 	var checked report.Report
-	must(t, json.Unmarshal([]byte(program.Command(t,
+	must(t, json.Unmarshal([]byte(labtest.Command(t,
 		append([]string{"report", "--format", "json", "--schema", schema}, login...)...).Out), &checked))
 	for _, f := range checked.Checked.Findings {
 		if f.Rule == "not-replicated" {

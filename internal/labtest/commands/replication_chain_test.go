@@ -15,9 +15,8 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // chainLab is a member, its replica, and the replica of that. Its accounts are mon, with the least privileges, and lab.
@@ -101,7 +100,7 @@ func (l *chainLab) expect(t *testing.T, code int, ok chainState) {
 
 func (l *chainLab) checkCold(t *testing.T, user string, code int, ok chainState) {
 	t.Helper()
-	got := program.Command(t, append([]string{"check", "--format", "json", "-u", user, "-p" + user}, l.seeds...)...)
+	got := labtest.Command(t, append([]string{"check", "--format", "json", "-u", user, "-p" + user}, l.seeds...)...)
 	var s model.Snapshot
 	must(t, json.Unmarshal([]byte(got.Out), &s))
 	// A named server that has never answered counts as a lost member, which is critical once the view is a minute old.
@@ -109,11 +108,11 @@ func (l *chainLab) checkCold(t *testing.T, user string, code int, ok chainState)
 	if (got.Code != code && !lostMember) || !l.holds(&s, ok) {
 		t.Errorf("cold, as %s: exit code %d: %s", user, got.Code, describeChain(&s))
 	}
-	t.Log(s.Headline.Text + " |" + inprocess.PerfData(&s))
+	t.Log(s.Headline.Text + " |" + cli.PerfData(&s))
 }
 
 func describeChain(s *model.Snapshot) string {
-	lines := []string{s.Headline.Text + " |" + inprocess.PerfData(s)}
+	lines := []string{s.Headline.Text + " |" + cli.PerfData(s)}
 	for i := range s.Findings {
 		lines = append(lines, s.Findings[i].Rule+": "+s.Findings[i].Title)
 	}
@@ -132,14 +131,14 @@ func chainCurrent(s *model.Snapshot, l *model.Source) bool {
 func chainHeld(hold model.Hold) chainState {
 	return func(s *model.Snapshot, l *model.Source) bool {
 		found := slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "source-stalled" })
-		seemsCurrent := l.Age() == model.N(0) || strings.Contains(inprocess.PerfData(s), "replica_lag=0s")
+		seemsCurrent := l.Age() == model.N(0) || strings.Contains(cli.PerfData(s), "replica_lag=0s")
 		return found && l.Hold() == hold && !seemsCurrent
 	}
 }
 
 func chainDelayed(s *model.Snapshot, l *model.Source) bool {
 	onSchedule := l.Age().V > 0 && l.Lag() == model.N(0)
-	return l.Delayed() == 3600 && onSchedule && strings.Contains(inprocess.PerfData(s), "replica_delay=3600s")
+	return l.Delayed() == 3600 && onSchedule && strings.Contains(cli.PerfData(s), "replica_delay=3600s")
 }
 
 func TestTheLastReplicaOfAChainIsAsOldAsItsData(t *testing.T) {

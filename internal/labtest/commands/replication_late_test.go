@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // replicaPair is a source and its replica, for running check after replication has already failed.
@@ -76,7 +76,7 @@ func (b *replicaPair) expectCause(errno string, causes ...string) {
 	b.waitFor(errno, func(link map[string]string) bool { return link[errno] != "0" })
 	for i, seeds := range [][]string{{b.replica.Address}, {b.source.Address, b.replica.Address}} {
 		cause := causes[min(i, len(causes)-1)]
-		if got := program.Command(b.T, append([]string{"check", "-u", "mon", "-pmon"}, seeds...)...); got.Code != 2 ||
+		if got := labtest.Command(b.T, append([]string{"check", "-u", "mon", "-pmon"}, seeds...)...); got.Code != 2 ||
 			!strings.Contains(got.Out, cause) {
 			b.Errorf("%v: %d, %s, not %q", seeds, got.Code, got.Out, cause)
 		}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
@@ -23,14 +23,14 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 	must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.bare (a INT)", "INSERT INTO shop.bare VALUES (1)"))
 
 	t.Run("check", func(t *testing.T) {
-		if got := program.Command(t, "check", "-u", "mon", "-pmon", n.Address); got.Code != 0 ||
+		if got := labtest.Command(t, "check", "-u", "mon", "-pmon", n.Address); got.Code != 0 ||
 			!strings.Contains(got.Out, "runs alone: MySQL ") {
 			t.Errorf("%+v", got)
 		}
 	})
 	t.Run("report", func(t *testing.T) {
 		name := filepath.Join(t.TempDir(), "report.json")
-		got := program.Command(t, "report", "--format", "json", "-o", name, "-u", "lab", "-plab", n.Address)
+		got := labtest.Command(t, "report", "--format", "json", "-o", name, "-u", "lab", "-plab", n.Address)
 		text, err := os.ReadFile(name)
 		must(t, err)
 		type finding struct{ Rule, About string }
@@ -83,7 +83,7 @@ func TestAClusterBelowAMySQLSource(t *testing.T) {
 	}
 	run := func(want string, args ...string) {
 		t.Helper()
-		got := program.Command(t, append(args, "-u", "lab", "-plab", b.replica.Address, source.Address)...)
+		got := labtest.Command(t, append(args, "-u", "lab", "-plab", b.replica.Address, source.Address)...)
 		if !strings.Contains(strings.Join(strings.Fields(got.Out), ""), want) {
 			t.Errorf("%s lacks %s: %+v", args[0], want, got)
 		}

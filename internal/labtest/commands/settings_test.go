@@ -323,7 +323,7 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		}
 	}
 	s.set("init_connect = 'INSERT INTO audit.logins VALUES (1)'")
-	if got := program.Command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.Code != 3 ||
+	if got := labtest.Command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.Code != 3 ||
 		!strings.Contains(got.Out, "init_connect") {
 		t.Errorf("an init_connect that fails: %+v", got)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -42,6 +43,6 @@ func TestReferenceOfOutputsOnRealServers(t *testing.T) {
 		config := fmt.Sprintf("[clusters.shop-prod]\nseeds = [\"%s\"]\nuser = %q\npassword = %[2]q\n",
 			strings.Join(c.Addresses(), `", "`), e.Scenario)
 		usual := strings.NewReplacer(db3.DefaultsFile, usualFile, db3.DataDir, "/var/lib/mysql")
-		return usual.Replace(program.Shown(t, config, nil, e.Commands))
+		return usual.Replace(labtest.Shown(t, config, e.Commands))
 	})
 }

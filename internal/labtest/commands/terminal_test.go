@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
@@ -47,7 +48,7 @@ func TestOnARealCluster(t *testing.T) {
 		}
 	})
 	t.Run("check knows a healthy cluster from one without quorum", func(t *testing.T) {
-		if got := program.Command(t, "check", "-u", "mon", "-pmon", seed); got.Code != 0 ||
+		if got := labtest.Command(t, "check", "-u", "mon", "-pmon", seed); got.Code != 0 ||
 			!strings.Contains(got.Out, "3 of 3 nodes Synced") {
 			t.Errorf("%+v", got)
 		}
@@ -57,7 +58,7 @@ func TestOnARealCluster(t *testing.T) {
 		if err := c.Node(1).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"); err != nil {
 			t.Fatal(err)
 		}
-		if got := program.Command(t, "check", "--format", "nagios", "-u", "mon", "-pmon", seed); got.Code != 2 ||
+		if got := labtest.Command(t, "check", "--format", "nagios", "-u", "mon", "-pmon", seed); got.Code != 2 ||
 			!strings.HasPrefix(got.Out, "GALERA CRITICAL") {
 			t.Errorf("%+v", got)
 		}
@@ -84,7 +85,7 @@ func TestAServerWithoutGaleraHasAConsoleAndNoRecovery(t *testing.T) {
 	if code := x.WaitExit(); code != program.ExitUnknown || !strings.Contains(x.Text(), "is not a Galera node") {
 		t.Errorf("exit %d: %q", code, x.Text())
 	}
-	if got := program.Command(t, "check", "-u", "mon", "--password=mon", n.Address); got.Code != program.ExitOK ||
+	if got := labtest.Command(t, "check", "-u", "mon", "--password=mon", n.Address); got.Code != program.ExitOK ||
 		!strings.Contains(got.Out, "runs alone: MariaDB 10.11") {
 		t.Errorf("exit %d: %s%s", got.Code, got.Out, got.Err)
 	}
@@ -111,7 +112,7 @@ func TestTLSMeansWhatItMeansToTheMysqlClient(t *testing.T) {
 		{[]string{"--ssl-mode", "VERIFY_CA"}, 3, "requires ssl-ca"},
 		{[]string{"--ssl-ca", "/nonexistent/ca.pem"}, 3, "/nonexistent/ca.pem"},
 	} {
-		got := program.Command(t, append([]string{"check", "-u", "mon", "-pmon", seed}, mode.args...)...)
+		got := labtest.Command(t, append([]string{"check", "-u", "mon", "-pmon", seed}, mode.args...)...)
 		if got.Code != mode.code || !strings.Contains(got.Out+got.Err, mode.says) {
 			t.Errorf("%v: %+v", mode.args, got)
 		}

@@ -29,7 +29,7 @@ func checkArgs(t *testing.T, c *cluster.Cluster, args ...string) []string {
 
 func checkHosts(t *testing.T, c *cluster.Cluster, args ...string) (s model.Snapshot) {
 	t.Helper()
-	got := program.Command(t, checkArgs(t, c, args...)...)
+	got := labtest.Command(t, checkArgs(t, c, args...)...)
 	if err := json.Unmarshal([]byte(got.Out), &s); err != nil {
 		t.Fatalf("%v: %+v", err, got)
 	}
@@ -151,7 +151,7 @@ func interruptTrace(t *testing.T, c *cluster.Cluster) {
 const replicateAgain = "SET wsrep_on = ON"
 
 func traceWithoutHosts(t *testing.T, n *cluster.Node) program.Outcome {
-	return program.Command(t, "check", "--no-defaults", "--trace", "-ulab", "-plab", n.Address)
+	return labtest.Command(t, "check", "--no-defaults", "--trace", "-ulab", "-plab", n.Address)
 }
 
 func traceByHand(t *testing.T, n *cluster.Node) {
@@ -174,7 +174,7 @@ func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
 	n := c.Node(2)
 	labtest.Exec(t, n, "SET wsrep_on = OFF",
 		"INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0", replicateAgain)
-	if got := program.Command(t, checkArgs(t, c, "--trace")...); got.Code == 0 {
+	if got := labtest.Command(t, checkArgs(t, c, "--trace")...); got.Code == 0 {
 		t.Errorf("it is ok, although %s was not traced: %s", n.Name, got.Err)
 	}
 	for line := range strings.Lines(traceWithoutHosts(t, n).Err) {

@@ -24,7 +24,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 var onlyFault = flag.String("fault", "", "the injector draws only faults whose names contain this")
@@ -354,7 +354,7 @@ func (truth incident) judge(s *model.Snapshot, sum *tally) (wrongs []string) {
 			wrongs = append(wrongs, "false cause "+claim+": "+f.Title)
 		}
 	}
-	code := inprocess.CheckCode(s)
+	code := cli.CheckCode(s)
 	wrongs = append(wrongs, truth.judgeLevel(s, code)...)
 	sum.rounds++
 	if truth.met >= metTrouble && code == program.ExitOK {

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -29,7 +29,7 @@ func TestInPodmanBitnamisEntrypointIsRecoveredAndRolled(t *testing.T) {
 func composed(t *testing.T, maker containers.Maker) {
 	t.Helper()
 	l := inContainers(t, containers.StartComposed(t, maker))
-	got := program.Command(t, "rolling", "--config", l.config, "--dry-run", "shop")
+	got := labtest.Command(t, "rolling", "--config", l.config, "--dry-run", "shop")
 	if got.Code != program.ExitRefused || strings.Contains(got.Out, "kubectl") {
 		t.Errorf("the founder would bootstrap at its next start: %+v", got)
 	}
@@ -53,7 +53,7 @@ func composed(t *testing.T, maker containers.Maker) {
 	l.Run("start", "db1")
 	l.AwaitWhole()
 	l.rollUnderLoad()
-	if got := program.Command(t, "logs", "--config", l.config, "shop"); !strings.Contains(got.Out, "Synced") {
+	if got := labtest.Command(t, "logs", "--config", l.config, "shop"); !strings.Contains(got.Out, "Synced") {
 		t.Errorf("%+v", got)
 	}
 	l.noHelperIsLeft()
@@ -76,8 +76,8 @@ func (l *containerLab) rollUnderLoad() {
 	l.exec(0, "DELETE FROM acks.writes")
 	stop := l.load()
 	operator := &labtest.Person{Words: []string{"shop"}, Again: 3}
-	l.lead(operator, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
-		return a.Roll(ctx, t, inprocess.HostsOf(t), inprocess.Rolling{Drain: time.Second, Settle: time.Second}, audit)
+	l.lead(operator, func(ctx context.Context, a *cli.App, t *config.Target, audit *actions.Audit) error {
+		return a.Roll(ctx, t, cli.HostsOf(t), cli.RollingOptions{Drain: time.Second, Settle: time.Second}, audit)
 	})
 	l.hasAll(stop())
 }
@@ -92,10 +92,10 @@ func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
 	l.noHelperIsLeft()
 
 	home := t.TempDir()
-	program.CommandAt(t, home, nil, "check", "--config", l.config, "shop") // all three are remembered
+	labtest.CommandAt(t, home, nil, "check", "--config", l.config, "shop") // all three are remembered
 	l.Run("stop", "-t", "120", "db3")
 	l.Run("pause", "db2")
-	program.CommandAt(t, home, nil, "check", "--config", l.config, "shop")
+	labtest.CommandAt(t, home, nil, "check", "--config", l.config, "shop")
 	l.Run("unpause", "db2")
 	known, err := roster.Default().Read()
 	if err != nil || len(known[0].Nodes) != 3 || known[0].Node("db2:3306") == known[0].Node("db3:3306") {

@@ -22,7 +22,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -127,7 +127,7 @@ func (l *containerLab) hasAll(acknowledged []string) {
 	l.t.Logf("%d acknowledged writes", len(acknowledged))
 }
 
-func (l *containerLab) target(a *inprocess.App) *config.Target {
+func (l *containerLab) target(a *cli.App) *config.Target {
 	l.t.Helper()
 	target, err := a.Target(l.t.Context(), config.Flags{ConfigFile: l.config, Args: []string{"shop"}, NoDefaults: true})
 	must(l.t, err)
@@ -136,7 +136,7 @@ func (l *containerLab) target(a *inprocess.App) *config.Target {
 
 // lead runs a procedure with p at the terminal.
 func (l *containerLab) lead(
-	p *labtest.Person, procedure func(context.Context, *inprocess.App, *config.Target, *actions.Audit) error,
+	p *labtest.Person, procedure func(context.Context, *cli.App, *config.Target, *actions.Audit) error,
 ) {
 	l.t.Helper()
 	in, types := io.Pipe()
@@ -148,7 +148,7 @@ func (l *containerLab) lead(
 	}()
 	ctx, cancel := context.WithTimeout(l.t.Context(), 5*time.Minute)
 	defer cancel()
-	a := inprocess.New(inprocess.Setup{In: in, Out: p, Err: io.Discard})
+	a := cli.New(cli.Setup{In: in, Out: p, Err: io.Discard})
 	err := procedure(ctx, a, l.target(a), &actions.Audit{Path: filepath.Join(l.t.TempDir(), "audit.jsonl")})
 	_ = in.Close()
 	close(p.Answers)
@@ -160,13 +160,13 @@ func (l *containerLab) lead(
 
 func (l *containerLab) recover(p *labtest.Person) {
 	l.t.Helper()
-	l.lead(p, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
-		return a.Recover(ctx, t, inprocess.HostsOf(t), inprocess.Recover{}, audit)
+	l.lead(p, func(ctx context.Context, a *cli.App, t *config.Target, audit *actions.Audit) error {
+		return a.Recover(ctx, t, cli.HostsOf(t), cli.RecoverOptions{}, audit)
 	})
 }
 
 func (l *containerLab) inspect(name string) *inventory.Reading {
-	hosts := inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{})))
+	hosts := cli.HostsOf(l.target(cli.New(cli.Setup{})))
 	return hosts.Inspect(l.t.Context(), &model.Node{Address: name + ":3306"}, time.Now)
 }
 
@@ -181,7 +181,7 @@ func (l *containerLab) verdict(text string) preflight.Verdict {
 
 func (l *containerLab) preflight(name string) preflight.Verdict {
 	l.t.Helper()
-	got := program.Command(l.t, "preflight", "--config", l.config, "--format", "json", "--container", name, "shop")
+	got := labtest.Command(l.t, "preflight", "--config", l.config, "--format", "json", "--container", name, "shop")
 	return l.verdict(got.Out + got.Err)
 }
 
@@ -191,12 +191,12 @@ func (l *containerLab) gotSST(name string) bool {
 
 func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 	l := startContainers(t)
-	if got := program.Command(t, "check", "--config", l.config, "shop"); got.Code != 0 {
+	if got := labtest.Command(t, "check", "--config", l.config, "shop"); got.Code != 0 {
 		t.Errorf("%+v", got)
 	}
 	l.Run("kill", "db2")
 	t.Setenv("XDG_STATE_HOME", t.TempDir()) // a cold start, while the group still lists it
-	got := program.Command(t, "check", "--format=json", "--config", l.config, "shop")
+	got := labtest.Command(t, "check", "--format=json", "--config", l.config, "shop")
 	if s, err := model.ReadSnapshot([]byte(got.Out)); err != nil || len(s.Nodes) != 3 {
 		t.Errorf("%v: %+v", err, got)
 	}
@@ -220,8 +220,8 @@ func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
 	l.AwaitWhole()
 	before, stop := l.Nodes[2].IP, l.load()
 	p := &labtest.Person{Words: []string{"shop"}, Again: 3}
-	l.lead(p, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
-		return a.Roll(ctx, t, inprocess.HostsOf(t), inprocess.Rolling{Drain: time.Second, Settle: time.Second}, audit)
+	l.lead(p, func(ctx context.Context, a *cli.App, t *config.Target, audit *actions.Audit) error {
+		return a.Roll(ctx, t, cli.HostsOf(t), cli.RollingOptions{Drain: time.Second, Settle: time.Second}, audit)
 	})
 	acknowledged := stop()
 	l.Follow(l.Nodes[2])
@@ -295,7 +295,7 @@ func TestInPodmanNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 		l.Create(three, []string{option})
 		l.Run("start", "db3")
 		l.AwaitWhole()
-		if got := program.Command(t, "rolling", "--config", l.config, "--dry-run", "shop"); !refuses(got.Out, cause) {
+		if got := labtest.Command(t, "rolling", "--config", l.config, "--dry-run", "shop"); !refuses(got.Out, cause) {
 			t.Errorf("%s: %+v", option, got)
 		}
 	}
@@ -309,7 +309,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	l := startContainers(t)
 	refused := func(what string) {
 		t.Helper()
-		hosts := inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{})))
+		hosts := cli.HostsOf(l.target(cli.New(cli.Setup{})))
 		change := (&host.Data{Dir: "/var/lib/mysql"}).MarkSafe()
 		err := change.Apply(t.Context(), hosts.Transport, "db3", host.Facts{Flavour: model.FlavourMariaDB}, nil)
 		if e, ok := err.(*host.Error); !ok || !strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
@@ -319,7 +319,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	l.Run("pause", "db3")
 	refused("paused")
 	r := l.inspect("db3")
-	_, err := r.Service.Do(t.Context(), inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{}))).Transport, "db3",
+	_, err := r.Service.Do(t.Context(), cli.HostsOf(l.target(cli.New(cli.Setup{}))).Transport, "db3",
 		host.Kill, host.Facts{}, nil)
 	if after := l.inspect("db3").State.Server; err != nil || !r.State.Server.Value.Frozen || !after.Known() || after.Value.Running {
 		t.Errorf("paused: %+v; killed: %v, %+v", r.State.Server, err, after)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
@@ -16,7 +17,7 @@ import (
 func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat(t *testing.T) {
 	k := kube.Start(t, kube.MariaDBOperator(), 3)
 	target := []string{"--dry-run", "--kube", kube.Target, "--context", kube.AdminContext}
-	got := program.Command(t, append([]string{"rolling"}, target...)...)
+	got := labtest.Command(t, append([]string{"rolling"}, target...)...)
 	if !strings.Contains(got.Out, "\nREFUSED") || !strings.Contains(got.Out, "delete pod "+k.Pod(2)) {
 		t.Errorf("%+v", got)
 	}
@@ -30,7 +31,7 @@ func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat
 	k.Patch(`{"status":{"conditions":[{"type":"GaleraReady","status":"False"}],"galeraRecovery":{"bootstrap":{"pod":"db-0"},` +
 		`"recovered":{"db-0":` + at(10) + `,"db-1":` + at(12) + `,"db-2":` + at(11) + `}}}}`)
 	needed := func() (lines []string) {
-		got := program.Command(t, append([]string{"recover", "--json"}, target...)...)
+		got := labtest.Command(t, append([]string{"recover", "--json"}, target...)...)
 		t.Log(got.Out)
 		var m walkthrough.MoveJSON
 		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != program.ExitRefused ||

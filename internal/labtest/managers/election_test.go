@@ -12,9 +12,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 	"github.com/galeratop/galeratop/ui/config"
 )
@@ -60,7 +61,7 @@ func (g *guided) until(host, line string) {
 
 func (g *guided) next(code int, situation string) *walkthrough.MoveJSON {
 	g.Helper()
-	out, got := g.recover(inprocess.Recover{Dry: true, JSON: true})
+	out, got := g.recover(cli.RecoverOptions{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	if err := json.Unmarshal([]byte(out), &m); err != nil || got != code || m.Situation != situation {
 		g.Fatalf("want %s with exit code %d: %v, %d, %s", situation, code, err, got, out)
@@ -69,21 +70,21 @@ func (g *guided) next(code int, situation string) *walkthrough.MoveJSON {
 }
 
 // recover starts cold, but keeps the choices of earlier runs.
-func (g *guided) recover(o inprocess.Recover, answers ...string) (printed string, code int) {
+func (g *guided) recover(o cli.RecoverOptions, answers ...string) (printed string, code int) {
 	g.Helper()
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	out := &program.Typist{Answers: answers, Input: hands}
-	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
+	a := cli.New(cli.Setup{In: in, Out: out, Err: io.Discard})
 	ctx, cancel := context.WithTimeout(g.Context(), 2*time.Minute)
 	defer cancel()
 	target, audit, err := a.ProcedureTarget(ctx,
 		config.Flags{ConfigFile: g.config, Args: []string{"shop"}, NoDefaults: true})
 	if err == nil {
-		err = a.Recover(ctx, target, inprocess.HostsOf(target), o, audit)
+		err = a.Recover(ctx, target, cli.HostsOf(target), o, audit)
 	}
 	g.Log(out)
-	if code, ok := inprocess.ExitCode(err); ok {
+	if code, ok := labtest.ExitCode(err); ok {
 		return out.String(), code
 	}
 	if err != nil {
@@ -134,7 +135,7 @@ func (g *guided) restartInTurn() {
 		return out
 	}
 	before := pids()
-	got := program.Command(g.T, "rolling", "--dry-run", "--config", g.config, "shop")
+	got := labtest.Command(g.T, "rolling", "--dry-run", "--config", g.config, "shop")
 	g.Log(got.Out)
 	if !strings.Contains(got.Out, "\nREFUSED") || !slices.Equal(pids(), before) {
 		g.Fatalf("%+v", got)
@@ -168,7 +169,7 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 	}
 
 	// It may ask how db3 comes back. The command needs systemd, which the lab lacks.
-	if out, code := g.recover(inprocess.Recover{}, "ist", "q"); code != program.ExitRefused ||
+	if out, code := g.recover(cli.RecoverOptions{}, "ist", "q"); code != program.ExitRefused ||
 		!strings.Contains(out, "systemctl start pacemaker") {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
@@ -221,7 +222,7 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 	g.on("db1", "crm_resource --cleanup && crm_resource --wait")
 	g.obey(reminder)
 
-	out, code := g.recover(inprocess.Recover{}, "db1", "q")
+	out, code := g.recover(cli.RecoverOptions{}, "db1", "q")
 	if code != program.ExitRefused {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}

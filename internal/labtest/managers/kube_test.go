@@ -14,10 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -39,11 +40,11 @@ func startKube(t *testing.T, shape *kube.Shape) *kubeTest {
 
 func (k *kubeTest) watch() {
 	k.t.Helper()
-	a := inprocess.New(inprocess.Setup{Err: io.Discard})
+	a := cli.New(cli.Setup{Err: io.Discard})
 	target, err := a.Target(k.t.Context(), config.Flags{Kube: kube.Target})
 	must(k.t, err)
-	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
-	_, stop, err := inprocess.Start(k.t.Context(), col, target, true)
+	col := cli.CollectorOf(target)
+	_, stop, err := cli.Start(k.t.Context(), col, target, true)
 	must(k.t, err)
 	k.snapshots, k.stop = col.Snapshots(), func() {
 		stop()
@@ -79,7 +80,7 @@ func (k *kubeTest) awaitHealthy() *model.Snapshot {
 // coldCheck runs check, and returns its snapshot.
 func (k *kubeTest) coldCheck() (*model.Snapshot, program.Outcome) {
 	k.t.Helper()
-	got := program.Command(k.t, "check", "--format=json", "--kube", kube.Target)
+	got := labtest.Command(k.t, "check", "--format=json", "--kube", kube.Target)
 	s := &model.Snapshot{}
 	if err := json.Unmarshal([]byte(got.Out), s); err != nil {
 		k.t.Fatalf("check: %v: %+v", err, got)
@@ -184,7 +185,7 @@ func TestInKubernetesWithBitnamisChart(t *testing.T) {
 		{[]string{"--kube", kube.Target, "--context=none"}, "get-contexts"},
 		{[]string{"--kube", kube.Target, "--context", kube.ExpiredContext}, "login"},
 	} {
-		got := program.Command(t, append([]string{"check"}, wrong.args...)...)
+		got := labtest.Command(t, append([]string{"check"}, wrong.args...)...)
 		if got.Code != program.ExitUnknown || strings.Count(got.Err, "\n") != 1 || !strings.Contains(got.Err, wrong.says) {
 			t.Errorf("%v: %+v", wrong.args, got)
 		}
@@ -257,7 +258,7 @@ func (k *kubeTest) aProbeKills() {
 // bundledLog writes a bundle, and returns the log of one pod in it.
 func (k *kubeTest) bundledLog(pod int) (log string) {
 	t, path := k.t, k.t.TempDir()+"/bundle.tar.gz"
-	if got := program.Command(t, "bundle", "--kube", kube.Target, "--plain", "-o", path); got.Code != 0 {
+	if got := labtest.Command(t, "bundle", "--kube", kube.Target, "--plain", "-o", path); got.Code != 0 {
 		t.Fatalf("bundle: %+v", got)
 	}
 	packed, err := os.ReadFile(path)
@@ -320,7 +321,7 @@ func (k *kubeTest) rightsAreMissing() {
 		},
 	} {
 		k.Allow(c.without...)
-		got := program.Command(k.t, append([]string{"check", "--kube", kube.Target}, c.account...)...)
+		got := labtest.Command(k.t, append([]string{"check", "--kube", kube.Target}, c.account...)...)
 		named := !slices.ContainsFunc(c.says, func(right string) bool { return !strings.Contains(got.Err, right) })
 		if got.Code != c.code || !named || strings.Count(got.Err, "\n") != len(c.says) {
 			k.t.Errorf("without %v: %+v", c.without, got)

@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -29,8 +29,8 @@ func coldManagers(t *testing.T, file, name string) (managers []*model.Manager) {
 	defer cancel()
 	target, err := config.Resolve(ctx, config.Flags{Args: []string{name}, ConfigFile: file, NoDefaults: true}, config.OSEnv())
 	must(t, err)
-	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
-	first, stop, err := inprocess.Start(ctx, col, target, true)
+	col := cli.CollectorOf(target)
+	first, stop, err := cli.Start(ctx, col, target, true)
 	must(t, err)
 	defer stop()
 	for _, n := range col.Discover(ctx, first).Nodes {
@@ -51,7 +51,7 @@ func TestUnderPacemakerAHealthyClusterIsOK(t *testing.T) {
 	clusters := lab.Config("hosts", true) + lab.Config("sql", false) + lab.Config("told", false) + told + lab.Config("both", true) + told
 	must(t, os.WriteFile(file, []byte(clusters), 0o600))
 	run := func(words string) program.Outcome {
-		return program.Command(t, append(strings.Fields(words), "--no-defaults", "--config", file)...)
+		return labtest.Command(t, append(strings.Fields(words), "--no-defaults", "--config", file)...)
 	}
 	pcs := func(words string) {
 		_, err := lab.Hosts[0].Run(t.Context(), strings.Fields("pcs "+words)...)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -93,7 +94,7 @@ func (r *podRound) run(line string) {
 }
 
 func (r *podRound) galeratop(args ...string) program.Outcome {
-	return program.CommandAt(r.T, r.home, nil, append(args, "--kube", r.namespace+"/db")...)
+	return labtest.CommandAt(r.T, r.home, nil, append(args, "--kube", r.namespace+"/db")...)
 }
 
 // keepMostRows answers the question whose rows are kept, as somebody would who has compared them.

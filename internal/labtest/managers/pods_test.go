@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,7 +32,7 @@ func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
 	}
 	want := func(rule string, state model.OutageState, cause string) {
 		t.Helper()
-		got := program.Command(t, "check", "--format", "json", "--kube", kube.Target)
+		got := labtest.Command(t, "check", "--format", "json", "--kube", kube.Target)
 		s, err := model.ReadSnapshot([]byte(got.Out))
 		if err != nil {
 			t.Fatalf("%v: %s", err, got.Err)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
@@ -30,13 +30,13 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 		}
 	}
 	dry := &labtest.Person{}
-	err := dry.Recovers(t, c, inprocess.Recover{Dry: true})
-	if code, ok := inprocess.ExitCode(err); !ok || code == 0 ||
+	err := dry.Recovers(t, c, cli.RecoverOptions{Dry: true})
+	if code, ok := labtest.ExitCode(err); !ok || code == 0 ||
 		!strings.Contains(dry.Text(), "Whose history do you keep?") {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
 	p := &labtest.Person{Side: one.Name, Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)
@@ -99,7 +99,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 			}
 		}
 	}()
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	select {

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
@@ -134,7 +134,7 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 		}
 		begin := time.Now()
 		p := &labtest.Person{Again: 30}
-		if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+		if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 			t.Fatalf("round %d (%s, %v): %v\n%s", round, story, at, err, p.Text())
 		}
 		warned := strings.Contains(strings.Join(strings.Fields(p.Text()), " "), "may be lost")
@@ -212,7 +212,7 @@ func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
 		writes = labtest.WriteTo(t, c, 0)
 	}
 	p := &labtest.Person{Side: "db2", Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)
@@ -256,17 +256,17 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	}
 	// A dry run reads, runs nothing, and says so by its exit code.
 	dry := &labtest.Person{}
-	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
+	err := dry.Recovers(t, c, cli.RecoverOptions{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	recognised := json.Unmarshal([]byte(dry.Text()), &m) == nil && m.Situation == "no-primary"
 	if !recognised || m.Question == nil || m.Question.Need != steps.NeedPosition {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
-	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitAsk {
+	if code, ok := labtest.ExitCode(err); !ok || code != program.ExitAsk {
 		t.Errorf("the dry run ended with %v", err)
 	}
 	p := &labtest.Person{Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)
@@ -295,13 +295,13 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &labtest.Person{Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)
 	labtest.Checksums(t, c, "votes.t")
 	whole := &labtest.Person{}
-	if err := whole.Recovers(t, c, inprocess.Recover{Dry: true}); err != nil ||
+	if err := whole.Recovers(t, c, cli.RecoverOptions{Dry: true}); err != nil ||
 		!strings.Contains(whole.Text(), "DONE         The cluster is complete. db1, db2 and db3") {
 		t.Errorf("%v\n%s", err, whole.Text())
 	}
@@ -329,7 +329,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	labtest.Exec(t, three, "INSERT INTO founded.t VALUES (2)")
 	labtest.Exec(t, one, "INSERT INTO founded.t VALUES (3)")
 	p := &labtest.Person{Side: "db1", Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)
@@ -352,8 +352,8 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	dry := &labtest.Person{}
-	err = dry.Recovers(t, c, inprocess.Recover{Dry: true})
-	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitWatch ||
+	err = dry.Recovers(t, c, cli.RecoverOptions{Dry: true})
+	if code, ok := labtest.ExitCode(err); !ok || code != program.ExitWatch ||
 		!strings.Contains(dry.Text(), "Stop the arbitrator on the host of") ||
 		!strings.Contains(dry.Text(), "systemctl stop garb") {
 		t.Errorf("%v\n%s", err, dry.Text())
@@ -362,7 +362,7 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &labtest.Person{Words: []string{allStopped}, Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)
@@ -379,7 +379,7 @@ func TestANodeWhoseGaleraWasSwitchedOffIsNotStarted(t *testing.T) {
 	c.Node(2).SetOption("wsrep_on", "OFF")
 	must(t, c.Node(2).WriteConfig())
 	dry := &labtest.Person{}
-	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
+	err := dry.Recovers(t, c, cli.RecoverOptions{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	recognised := json.Unmarshal([]byte(dry.Text()), &m) == nil && m.Situation == "held-up"
 	if err == nil || !recognised || !strings.Contains(dry.Text(), "wsrep_on") {

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // serviceByFiles returns hosts whose commands are real processes, so that they can be locked. A start asks the test
@@ -69,7 +69,7 @@ func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
 	var both sync.WaitGroup
 	for _, p := range people {
 		both.Go(func() {
-			if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+			if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 				t.Errorf("%v\n%s", err, p.Text())
 			}
 		})

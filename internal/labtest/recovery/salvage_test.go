@@ -20,7 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // splitBrain is one round. db3 is the side that loses.
@@ -141,7 +141,7 @@ func (s *splitBrain) play(byRestart bool) {
 	lostRows := s.rows(lost, "side = 'lost'")
 	must(s.T, s.c.Heal(s.Context()))
 	p := &labtest.Person{Side: "db1", Again: 30, Words: []string{"skip the unsaved writes of db3"}}
-	err := p.Recovers(s.T, s.c, inprocess.Recover{})
+	err := p.Recovers(s.T, s.c, cli.RecoverOptions{})
 	path := regexp.MustCompile(`/\S+\.gtw`).FindString(p.Text())
 	if err != nil || path == "" || !strings.Contains(p.Text(), "s.kinds") {
 		s.Fatalf("%v\n%s", err, p.Text())
@@ -155,7 +155,7 @@ func (s *splitBrain) play(byRestart bool) {
 
 func (s *splitBrain) restore(path string) {
 	n, dir := s.c.Node(1), s.TempDir()
-	got := program.Command(s.T, "salvage", "--no-defaults", "-ulab", "-plab", "-o", dir, path, n.Address)
+	got := labtest.Command(s.T, "salvage", "--no-defaults", "-ulab", "-plab", "-o", dir, path, n.Address)
 	sql, err := os.ReadFile(dir + "/restore.sql")
 	if err != nil {
 		s.Fatalf("%+v", got)

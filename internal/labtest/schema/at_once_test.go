@@ -17,7 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // keepOrdering has clients write twice around a slow read, for which they took their snapshot earlier. After an error
@@ -63,7 +63,7 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 	add := func(column string, hands *program.Typist) (ran []string, has string) {
 		audit := actiontest.TempAudit(t)
 		statement := fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)
-		_ = alterLab(t, c, audit, "", inprocess.Alter{Statement: statement}, hands) // leaving is an error too
+		_ = alterLab(t, c, audit, "", cli.AlterOptions{Statement: statement}, hands) // leaving is an error too
 		h, err := audit.History("shop")
 		actiontest.Must(t, err)
 		for _, r := range h.Runs {
@@ -128,7 +128,7 @@ func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *te
 	labtest.Checksums(t, c, "shop.orders")
 	wantInUse := func(column string, answers ...string) {
 		t.Helper()
-		o := inprocess.Alter{Statement: fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)}
+		o := cli.AlterOptions{Statement: fmt.Sprintf("CREATE INDEX by_%s ON shop.orders (%[1]s)", column)}
 		hands := &program.Typist{Answers: append(answers, "q", "q")}
 		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))
 		has, ignored := nodesWith(t, c, "shop.orders", "by_"+column), nodesWith(t, c, "shop.orders", "IGNORED")

@@ -19,13 +19,13 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
 // alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
 func alterLab(
-	t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o inprocess.Alter, out *program.Typist,
+	t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o cli.AlterOptions, out *program.Typist,
 ) error {
 	t.Helper()
 	in, hands := io.Pipe()
@@ -33,8 +33,8 @@ func alterLab(
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	out.Input, out.Interrupt = hands, cancel
-	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
-	o.Drain, o.MaxStall = 2*time.Second, time.Second
+	a := cli.New(cli.Setup{In: in, Out: out, Err: io.Discard})
+	o.Drain, o.Judging.MaxStall = 2*time.Second, time.Second
 	err := a.Alter(ctx, labtest.Target(t, a, c, more), o, audit)
 	t.Logf("%v\n%s", err, out)
 	return err
@@ -80,7 +80,7 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 		return pause, load.Results()
 	}
 	pause, results := during("node by node", func() {
-		o := inprocess.Alter{Statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
+		o := cli.AlterOptions{Statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
 		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.TOML(), o,
 			&program.Typist{Answers: []string{"shop", "q"}}))
 	})
@@ -106,7 +106,7 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() {
 		ended <- alterLab(t, c, actiontest.TempAudit(t), f.TOML(),
-			inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
+			cli.AlterOptions{Statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
 	}()
 	await := func(what string, ok func() bool) {
 		t.Helper()
@@ -150,8 +150,8 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
 		"CREATE TABLE shop.T LIKE shop.users", "INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
 	labtest.Checksums(t, c, "shop.t")
-	add := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD INDEX (a)"}
-	run := func(o inprocess.Alter, answers ...string) error {
+	add := cli.AlterOptions{Statement: "ALTER TABLE shop.t ADD INDEX (a)"}
+	run := func(o cli.AlterOptions, answers ...string) error {
 		return alterLab(t, c, audit, "", o, &program.Typist{Answers: append(answers, "q", "q")})
 	}
 	expect := func(text, nodes string, unfinished bool) {
@@ -190,14 +190,14 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	labtest.Exec(t, c.Node(1), mayAlter)
 
 	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
-		if err := run(inprocess.Alter{Statement: "ALTER TABLE shop.t " + only}); err == nil ||
+		if err := run(cli.AlterOptions{Statement: "ALTER TABLE shop.t " + only}); err == nil ||
 			errors.Is(err, walkthrough.ErrLeft) {
 			t.Errorf("%s is not refused: %v", only, err)
 		}
 	}
 
 	leaveHalfWay()
-	actiontest.Must(t, run(inprocess.Alter{Undo: true}, "shop"))
+	actiontest.Must(t, run(cli.AlterOptions{Undo: true}, "shop"))
 	labtest.AllSynced(t, c)
 	expect("KEY `a`", "", false)
 
@@ -208,11 +208,11 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	expect("KEY `a_2`", "", false)
 
 	t.Log("an index may take the place of a foreign key's own")
-	actiontest.Must(t, run(inprocess.Alter{Statement: "CREATE INDEX wider ON shop.t (user, a)"}, "shop"))
+	actiontest.Must(t, run(cli.AlterOptions{Statement: "CREATE INDEX wider ON shop.t (user, a)"}, "shop"))
 	expect("KEY `wider`", "db1 db2 db3", false)
 
 	t.Log("an instant change waits for no lock")
-	instant := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD note TEXT"}
+	instant := cli.AlterOptions{Statement: "ALTER TABLE shop.t ADD note TEXT"}
 	holder, err := c.Node(3).DB().Conn(t.Context())
 	actiontest.Must(t, err)
 	_, err = holder.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
@@ -236,7 +236,7 @@ func TestAChangeNodeByNodeReachesAnAsynchronousReplica(t *testing.T) {
 	labtest.Exec(t, replica, "SET GLOBAL server_id = 98")
 	actiontest.Must(t, replica.Follow(t.Context(), c.Node(2)))
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
-	o := inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}
+	o := cli.AlterOptions{Statement: "CREATE INDEX by_a ON shop.t (a)"}
 	hands := &program.Typist{Answers: []string{"node-by-node", "shop", "q"}}
 	actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))
 	var name, definition string

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 func TestAnInstantChangeDoesNotRelyOnTheDefaultsOfItsSession(t *testing.T) {
@@ -26,7 +26,7 @@ func TestAnInstantChangeDoesNotRelyOnTheDefaultsOfItsSession(t *testing.T) {
 		{"c", "SET GLOBAL init_connect = 'CALL shop.alone()'", "", "wsrep_on"},
 	} {
 		labtest.Exec(t, c.Node(2), step.onWriter)
-		o := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD " + step.column + " INT"}
+		o := cli.AlterOptions{Statement: "ALTER TABLE shop.t ADD " + step.column + " INT"}
 		err := alterLab(t, c, actiontest.TempAudit(t), "", o, &program.Typist{Answers: []string{"shop", "q"}})
 		if got := nodesWith(t, c, "shop.t", "`"+step.column+"`"); got != step.want {
 			t.Errorf("after %s, the column is on %q, want %q", step.onWriter, got, step.want)

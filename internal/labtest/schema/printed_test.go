@@ -48,7 +48,7 @@ var setGlobal = regexp.MustCompile(`SET GLOBAL [^\s:]+`)
 
 func checkOf(t *testing.T, c *cluster.Cluster) *model.Snapshot {
 	t.Helper()
-	got := program.Command(t, append([]string{"check", "--format", "json", "-u", "lab", "-plab"}, c.Addresses()...)...)
+	got := labtest.Command(t, append([]string{"check", "--format", "json", "-u", "lab", "-plab"}, c.Addresses()...)...)
 	s, err := model.ReadSnapshot([]byte(got.Out))
 	must(t, err)
 	return s
@@ -165,7 +165,7 @@ func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
 		"CREATE TABLE acks.unused (id INT PRIMARY KEY) ENGINE=MyISAM")
 	labtest.Checksums(t, c, "acks.writes")
 	var checked report.Report
-	got := program.Command(t, append([]string{"report", "--format", "json", "--schema", "acks", "-u", "lab", "-plab"},
+	got := labtest.Command(t, append([]string{"report", "--format", "json", "--schema", "acks", "-u", "lab", "-plab"},
 		c.Addresses()...)...)
 	must(t, json.Unmarshal([]byte(got.Out), &checked))
 	ran := 0
@@ -194,7 +194,7 @@ func TestThePrintedCommandsOfDDLAndExplainAddTheirIndex(t *testing.T) {
 		"(`a`)": {"ddl", "--max-stall", "1ns", "-e", "CREATE INDEX by_a ON " + table + " (a)"},
 		"(`b`)": {"explain", "-e", "SELECT * FROM " + table + " WHERE b = 7"},
 	} {
-		printed := program.Command(t, append(args, "--config", config, "shop")...)
+		printed := labtest.Command(t, append(args, "--config", config, "shop")...)
 		line := regexp.MustCompile(`galeratop ddl --run .*`).FindString(printed.Out)
 		words, err := exec.CommandContext(t.Context(), "sh", "-c", `galeratop() { printf '%s\n' "$@"; }; `+line).Output()
 		if err != nil || line == "" {

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // keepWriting has one worker hold the table all the time. stop returns the longest wait of a writer to another table.
@@ -49,7 +49,7 @@ func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
 		"b": {"node-by-node", "shop", "let its writers wait", "at-once", "shop"},
 	} {
 		stop := keepWriting(t, c.Node(1))
-		add := inprocess.Alter{Statement: "CREATE INDEX by_" + column + " ON shop.jobs (" + column + ")"}
+		add := cli.AlterOptions{Statement: "CREATE INDEX by_" + column + " ON shop.jobs (" + column + ")"}
 		hands := &program.Typist{Answers: append(answers, "q")}
 		go func() { // a wait has no prompt
 			for ; t.Context().Err() == nil; time.Sleep(200 * time.Millisecond) {

@@ -27,7 +27,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -193,7 +193,7 @@ type bench struct {
 func newBench(t *testing.T, c *cluster.Cluster, joiners int) *bench {
 	t.Helper()
 	b := &bench{donor: c.Node(1), donorData: filepath.Join(c.Dir, "donor")}
-	b.target = labtest.Target(t, inprocess.New(inprocess.Setup{}), c, "")
+	b.target = labtest.Target(t, cli.New(cli.Setup{}), c, "")
 	member, err := c.Add(t.Context())
 	must(t, err)
 	// A joiner gets an IST only if the donor's gcache begins well before its position.
@@ -323,7 +323,7 @@ func (b *bench) predict(ctx context.Context, s *editedStart, n *cluster.Node) er
 	args := []string{"preflight", "--defaults-file", n.DefaultsFile, "--format", "json", "-u", "mon", "--password=mon", b.donor.Address}
 	for tries := 1; ; tries++ {
 		var out, errs bytes.Buffer
-		inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(ctx, args)
+		cli.New(cli.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(ctx, args)
 		s.verdict = preflight.Verdict{}
 		if err := json.Unmarshal(out.Bytes(), &s.verdict); err != nil {
 			return fmt.Errorf("%s: %w: %s%s", s.name(), err, out.String(), errs.String())
@@ -343,7 +343,7 @@ func (s *editedStart) lostAServer() bool {
 func (b *bench) planStart(ctx context.Context, s *editedStart, n *cluster.Node) error {
 	target := *b.target
 	target.Expected = []string{b.donor.Address, n.Address}
-	snapshot, why := inprocess.MemberPoller(&target)(ctx, target.Expected)
+	snapshot, why := cli.PollMembers(ctx, &target, target.Expected)
 	if snapshot == nil {
 		return errors.New(why)
 	}

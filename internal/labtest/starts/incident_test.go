@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -91,7 +91,7 @@ func consoleOf(t *testing.T, c *cluster.Cluster) func() *model.Snapshot {
 	must(t, err)
 	target.Refresh = time.Second
 	col := collector.New(collector.Options{Seeds: target.Seeds, Interval: target.Refresh, Driver: target.Driver})
-	_, stop, err := inprocess.Start(t.Context(), col, target, true)
+	_, stop, err := cli.Start(t.Context(), col, target, true)
 	must(t, err)
 	t.Cleanup(stop)
 	return func() *model.Snapshot {

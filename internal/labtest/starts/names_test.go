@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 func TestRealNodesWithOneNameAreToldApart(t *testing.T) {
@@ -40,7 +40,7 @@ func namesakesAreChecked(t *testing.T, c *cluster.Cluster) {
 	for _, user := range []string{"mon", "lab"} {
 		var out, errs bytes.Buffer
 		args := []string{"check", "--format", "json", "--no-defaults", "-u", user, "--password=" + user}
-		code := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).
+		code := cli.New(cli.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).
 			Run(t.Context(), append(args, c.Addresses()...))
 		if code != 0 || !strings.Contains(out.String(), `"name-shared"`) {
 			t.Errorf("as %s: exit code %d: %s%s", user, code, &out, &errs)
@@ -81,7 +81,7 @@ func namesakesAreSplit(t *testing.T, c *cluster.Cluster) {
 	labtest.Exec(t, two, "INSERT INTO split.t VALUES (2)")
 	must(t, c.Heal(t.Context()))
 	p := &labtest.Person{Side: strings.TrimSuffix(two.Address, ":3306"), Again: 30}
-	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
+	if err := p.Recovers(t, c, cli.RecoverOptions{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	labtest.AllSynced(t, c)

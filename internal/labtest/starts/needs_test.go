@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // needsTest is a cluster of two with TLS in the group. The vote of db1 outweighs that of a db2 that aborts.
@@ -97,7 +97,7 @@ func needsTrust(n *needsTest) {
 func (n *needsTest) found(rule string) bool {
 	var out, errs bytes.Buffer
 	args := []string{"check", "--format", "json", "-u", "mon", "--password=mon", n.c.Node(1).Address}
-	inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(n.Context(), args)
+	cli.New(cli.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(n.Context(), args)
 	return strings.Contains(out.String(), `"`+rule+`"`)
 }
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/ui/cli/inprocess"
+	"github.com/galeratop/galeratop/ui/cli"
 )
 
 // preflightTest asks preflight about a node of the lab, and then starts that node for real.
@@ -44,7 +44,7 @@ func (t *preflightTest) verdictNow(flags ...string) *preflight.Verdict {
 	must(t.T, t.n.WriteConfig())
 	args := append([]string{"preflight", "--defaults-file", t.n.DefaultsFile, "--format", "json", "-u", "mon", "--password=mon"}, flags...)
 	var out, errs bytes.Buffer
-	code := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(t.Context(), args)
+	code := cli.New(cli.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(t.Context(), args)
 	var v preflight.Verdict
 	if err := json.Unmarshal(out.Bytes(), &v); err != nil {
 		t.Fatalf("%v: %d %s%s", err, code, out.String(), errs.String())

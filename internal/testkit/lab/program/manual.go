@@ -1,9 +1,7 @@
 package program
 
 import (
-	"context"
 	"flag"
-	"net"
 	"os"
 	"regexp"
 	"strings"
@@ -38,12 +36,11 @@ var Update = flag.Bool("update", false, "rewrite generated files")
 var shellWord = regexp.MustCompile(`'[^']*'|\S+`)
 
 // Shown runs command lines in a new home directory, and returns what the last one has printed.
-func Shown(
-	t *testing.T, config string, dial func(context.Context, string, string) (net.Conn, error), lines []string,
-) string {
+func Shown(t *testing.T, config string, lines []string, run func(args []string) Outcome) string {
 	t.Helper()
 	home := t.TempDir()
 	t.Chdir(home)
+	SetHome(t, home)
 	Must(t, os.MkdirAll(".config/galeratop", 0o700))
 	Must(t, os.WriteFile(".config/galeratop/config.toml", []byte(config), 0o600))
 	var got Outcome
@@ -52,7 +49,7 @@ func Shown(
 		for i := range args {
 			args[i] = strings.Trim(args[i], "'")
 		}
-		got = CommandAt(t, home, dial, args...)
+		got = run(args)
 	}
 	return strings.ReplaceAll(got.Out+got.Err, home, "~")
 }
