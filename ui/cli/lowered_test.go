@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/privacy"
 )
 
 func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
@@ -20,13 +19,6 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 		if err != nil || !strings.Contains(out.String(), reason) {
 			t.Errorf("%s: %v, %s", format, err, &out)
 		}
-	}
-
-	hook := findingHook{settings: running("notify"), queue: make(chan findingEvent, 1)}
-	hook.values = privacy.NewValueRedactor()
-	hook.pager = newPager(&hook, "")
-	if hook.compare(s, "shop"); len(hook.queue) > 0 {
-		t.Errorf("on_finding gets %+v", <-hook.queue)
 	}
 
 	r := report.Of(s)

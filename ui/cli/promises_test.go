@@ -23,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
+	"github.com/galeratop/galeratop/ui/pager"
 )
 
 const promisesDir = "../../testdata/promises/"
@@ -72,7 +73,7 @@ func TestPromisedJSONFields(t *testing.T) {
 		promise.Fields[model.Snapshot]("snapshot", "json"),
 		promise.Fields[model.Event]("event", "json"),
 		promise.Fields[verdictChange]("watch", "json"),
-		promise.Fields[findingEvent]("on_finding", "json"),
+		promise.Fields[pager.Event]("on_finding", "json"),
 		promise.Fields[report.Report]("report", "json"),
 		promise.Fields[verify.Result]("verify", "json"),
 		promise.Fields[preflight.Verdict]("preflight", "json"),

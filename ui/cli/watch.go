@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/config"
+	"github.com/galeratop/galeratop/ui/pager"
 )
 
 // verdictChange is a line of check --watch in its JSON form; docs/reference/output.md describes it.
@@ -58,8 +59,8 @@ func runWatch(
 		return err
 	}
 	defer stop()
-	hook := startFindingHook(ctx, std, on.settings, consoleCommand(f, t), pagesFile(sessions.state(), f, t))
-	defer hook.stop()
+	hook := pager.StartHook(ctx, std.err, on.settings, consoleCommand(f, t), pagesFile(sessions.state(), f, t))
+	defer hook.Stop()
 	shown, acks := redactorFor(t), sessions.state().acks()
 	values := privacy.NewValueRedactor()
 	var w debouncer
@@ -86,7 +87,7 @@ func runWatch(
 				}
 			}
 			if w.printed != nil { // until the first verdict, nodes are still being discovered
-				hook.compare(s, v.cluster)
+				hook.Compare(s, v.cluster)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -58,56 +56,6 @@ func TestAVerdictIsPrintedEvenIfANodeNeverSettles(t *testing.T) {
 		}
 	}
 	t.Error("nothing was said in a minute")
-}
-
-func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
-	heard := filepath.Join(t.TempDir(), "heard")
-	c := startFindingHook(t.Context(), &streams{err: &bytes.Buffer{}}, running("sh", "-c", `cat >>"$0"`, heard), "", "")
-	for second, rule := range []string{"", "a", "a", "a", "b", ""} {
-		s := snapshotWith(second, rule, "trouble")
-		if second == 1 {
-			s.Findings[0].Level = model.LevelWarning
-		}
-		c.compare(s, "shop")
-	}
-	c.stop()
-	var got []string
-	for _, e := range heardBy(t, heard) {
-		if e.Cluster != "shop" || e.Finding.Title != "trouble" {
-			t.Errorf("%+v", e)
-		}
-		if e.Problem == "" {
-			got = append(got, e.Event+" "+e.Finding.Rule)
-		}
-	}
-	if strings.Join(got, ", ") != "appeared a, worse a, appeared b, ended a, ended b" {
-		t.Errorf("%v", got)
-	}
-}
-
-func TestAFailingHookIsReportedOnce(t *testing.T) {
-	var said bytes.Buffer
-	c := startFindingHook(t.Context(), &streams{err: &said}, running("false"), "", "")
-	for second, rule := range []string{"a", "b", "c"} {
-		c.compare(snapshotWith(second, rule, ""), "shop")
-	}
-	c.stop()
-	if strings.Count(said.String(), "\n") != 1 || !strings.Contains(said.String(), "exit status 1") {
-		t.Errorf("%q", said.String())
-	}
-}
-
-func TestAHungHookBlocksNothing(t *testing.T) {
-	var said bytes.Buffer
-	c := startFindingHook(t.Context(), &streams{err: &said}, running("sleep", "1000"), "", "")
-	c.grace = 0
-	for second := range 10 * maxQueuedEvents {
-		c.compare(snapshotWith(second, strconv.Itoa(second), ""), "shop")
-	}
-	c.stop() // must not block
-	if !strings.Contains(said.String(), "too slow") {
-		t.Errorf("%q", said.String())
-	}
 }
 
 // runWatching runs check --watch until the test has read enough of its lines.

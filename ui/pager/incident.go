@@ -1,5 +1,5 @@
 // Package pager decides when the findings of a watched cluster are worth a page and when that is over, and keeps
-// each message until it is delivered.
+// each message until the on_finding program has delivered it.
 package pager
 
 import (

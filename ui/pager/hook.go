@@ -1,4 +1,4 @@
-package cli
+package pager
 
 import (
 	"bufio"
@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"sync"
@@ -17,7 +18,6 @@ import (
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
-	"github.com/galeratop/galeratop/ui/pager"
 )
 
 // maxQueuedEvents limits the events waiting for the hook, which handles them one at a time, in order. Further events
@@ -27,27 +27,27 @@ const maxQueuedEvents = 100
 // exitRejected is how the program says that another attempt would fail too. It is EX_DATAERR of sysexits.h.
 const exitRejected = 65
 
-// findingEvent is the input of the on_finding program; see docs/reference/output.md.
-type findingEvent struct {
+// Event is the input of the on_finding program; see docs/reference/output.md.
+type Event struct {
 	Event    string        `json:"event"` // appeared, worse, ended; lasts, resolved, quiet
 	At       time.Time     `json:"time"`
 	Cluster  string        `json:"cluster"`
 	Finding  model.Finding `json:"finding"`
 	Headline string        `json:"headline"`
-	Incident pager.Change  `json:"incident,omitempty"`
+	Incident Change        `json:"incident,omitempty"`
 	Began    time.Time     `json:"began,omitzero"`           // of that problem
 	Lasted   int64         `json:"lasted_seconds,omitempty"` // once it has ended
 	// Problem is the key of a page, and ProblemChange what has happened to that problem.
-	Problem       string       `json:"problem,omitempty"`
-	ProblemChange pager.Change `json:"problem_change,omitempty"`
-	Worsenings    *int         `json:"worsenings,omitempty"` // of that problem, so far; on every page
-	Console       string       `json:"console"`              // the command that opens it
+	Problem       string `json:"problem,omitempty"`
+	ProblemChange Change `json:"problem_change,omitempty"`
+	Worsenings    *int   `json:"worsenings,omitempty"` // of that problem, so far; on every page
+	Console       string `json:"console"`              // the command that opens it
 }
 
-// findingHook runs the on_finding program for each finding that appears, gets worse or ends, and for each page. It
+// Hook runs the on_finding program for each finding that appears, gets worse or ends, and for each page. It
 // never blocks polling.
-type findingHook struct {
-	settings func() pager.Settings
+type Hook struct {
+	settings func() Settings
 	console  string
 	timeout  time.Duration // for one run
 	grace    time.Duration // for draining the queue on exit
@@ -56,39 +56,38 @@ type findingHook struct {
 	known    map[model.FindingID]model.Finding
 	values   *privacy.Redactor // masks all that the program gets
 	pager    *pageSender
-	queue    chan findingEvent
+	queue    chan Event
 	full     bool          // the last event was dropped
 	turn     chan struct{} // held while the program runs
 	failing  atomic.Bool
 
-	// These are closed in turn: when stop is called, when the program has run a last time, and when the pages are stored.
+	// These are closed in turn: by Stop, when the program has run a last time, and when the pages are stored.
 	stopping, done, stored chan struct{}
 	cancel                 context.CancelFunc
 }
 
-// startFindingHook keeps the pages in a file, unless its path is "".
-func startFindingHook(
-	ctx context.Context, std *streams, settings func() pager.Settings, console, path string,
-) *findingHook {
+// StartHook keeps the pages in a file, unless its path is "". console is the command that opens the cluster's console.
+// Warnings, and what the program says, go to stderr.
+func StartHook(ctx context.Context, stderr io.Writer, settings func() Settings, console, path string) *Hook {
 	var warning sync.Mutex
-	c := &findingHook{
+	c := &Hook{
 		settings: settings, console: console, timeout: 30 * time.Second, grace: 5 * time.Second,
-		queue: make(chan findingEvent, maxQueuedEvents), turn: make(chan struct{}, 1),
+		queue: make(chan Event, maxQueuedEvents), turn: make(chan struct{}, 1),
 		stopping: make(chan struct{}), done: make(chan struct{}), stored: make(chan struct{}),
 		relay: func(line string) {
 			warning.Lock()
 			defer warning.Unlock()
-			_, _ = fmt.Fprint(std.err, line)
+			_, _ = fmt.Fprint(stderr, line)
 		},
 		values: privacy.NewValueRedactor(),
 		warnf: func(format string, args ...any) {
 			warning.Lock()
 			defer warning.Unlock()
-			std.warn("on_finding: " + model.Printable(fmt.Sprintf(format, args...), 500))
+			_, _ = fmt.Fprintln(stderr, "galeratop: on_finding: "+model.Printable(fmt.Sprintf(format, args...), 500))
 		},
 	}
 	c.pager = newPager(c, path)
-	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // cancelled by stop
+	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // cancelled by Stop
 	safe.Go(func() {
 		defer close(c.done)
 		var both safe.Group
@@ -103,11 +102,11 @@ func startFindingHook(
 	return c
 }
 
-// compare queues an event for each finding that changed since the previous snapshot.
-func (c *findingHook) compare(s *model.Snapshot, cluster string) {
+// Compare queues an event for each finding that changed since the previous snapshot.
+func (c *Hook) Compare(s *model.Snapshot, cluster string) {
 	s = c.values.Snapshot(s)
 	now, settings := make(map[model.FindingID]model.Finding, len(s.Findings)), c.settings()
-	var events []findingEvent
+	var events []Event
 	for _, f := range s.Findings {
 		if f.Silenced() {
 			continue
@@ -115,14 +114,14 @@ func (c *findingHook) compare(s *model.Snapshot, cluster string) {
 		now[f.ID()] = f
 		switch before, old := c.known[f.ID()]; {
 		case !old:
-			events = append(events, findingEvent{Event: "appeared", Finding: f})
+			events = append(events, Event{Event: "appeared", Finding: f})
 		case f.Level > before.Level:
-			events = append(events, findingEvent{Event: "worse", Finding: f})
+			events = append(events, Event{Event: "worse", Finding: f})
 		}
 	}
 	for id, f := range c.known {
 		if _, still := now[id]; !still {
-			events = append(events, findingEvent{Event: "ended", Finding: f})
+			events = append(events, Event{Event: "ended", Finding: f})
 		}
 	}
 	c.pager.next(s, cluster, settings.Policy)
@@ -133,7 +132,7 @@ func (c *findingHook) compare(s *model.Snapshot, cluster string) {
 	c.known = now
 }
 
-func (c *findingHook) enqueue(e findingEvent) {
+func (c *Hook) enqueue(e Event) {
 	select {
 	case c.queue <- e:
 		c.full = false
@@ -146,7 +145,7 @@ func (c *findingHook) enqueue(e findingEvent) {
 }
 
 // work drains the queue. An event that fails is not tried again.
-func (c *findingHook) work(ctx context.Context) {
+func (c *Hook) work(ctx context.Context) {
 	for e := range c.queue {
 		c.turn <- struct{}{}
 		_ = c.tell(ctx, &e)
@@ -155,7 +154,7 @@ func (c *findingHook) work(ctx context.Context) {
 }
 
 // page waits only a moment for the program to finish with a finding, and then runs it in parallel.
-func (c *findingHook) page(ctx context.Context, e *findingEvent) error {
+func (c *Hook) page(ctx context.Context, e *Event) error {
 	select {
 	case c.turn <- struct{}{}:
 		defer func() { <-c.turn }()
@@ -165,7 +164,7 @@ func (c *findingHook) page(ctx context.Context, e *findingEvent) error {
 }
 
 // tell runs the program, if there is one. It warns only about the first of consecutive failures.
-func (c *findingHook) tell(ctx context.Context, e *findingEvent) error {
+func (c *Hook) tell(ctx context.Context, e *Event) error {
 	argv := c.settings().OnFinding
 	if len(argv) == 0 {
 		return nil
@@ -182,7 +181,7 @@ func (c *findingHook) tell(ctx context.Context, e *findingEvent) error {
 	return err
 }
 
-func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) error {
+func (c *Hook) run(ctx context.Context, argv []string, e *Event) error {
 	text, err := json.Marshal(e)
 	if err != nil {
 		return err
@@ -208,7 +207,7 @@ func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) e
 
 // relayStderr returns a standard error for one run of the program: on our own, a full disk or a blocked pipe would
 // fail or stop it. The pipe is read for as long as a child of the program has it, but finish waits only a moment.
-func (c *findingHook) relayStderr() (stderr *os.File, finish func(), err error) {
+func (c *Hook) relayStderr() (stderr *os.File, finish func(), err error) {
 	said, stderr, err := os.Pipe()
 	if err != nil {
 		return nil, nil, err
@@ -234,8 +233,8 @@ func (c *findingHook) relayStderr() (stderr *os.File, finish func(), err error) 
 	}, nil
 }
 
-// stop gives the queued events the grace period to be delivered, then kills the program, and stores the pages.
-func (c *findingHook) stop() {
+// Stop gives the queued events the grace period to be delivered, then kills the program, and stores the pages.
+func (c *Hook) Stop() {
 	const diskPatience = 5 * time.Second
 	close(c.queue)
 	close(c.stopping)

@@ -1,4 +1,4 @@
-package cli
+package pager
 
 import (
 	"context"
@@ -8,24 +8,23 @@ import (
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
-	"github.com/galeratop/galeratop/ui/pager"
 )
 
 var pageRetries = backoff.Range{First: time.Second, Last: 30 * time.Second}
 
 // pageSender tells the on_finding program of each problem, at least once, and also across a restart.
 type pageSender struct {
-	hook    *findingHook
-	tracker pager.Tracker
-	outbox  *pager.Outbox
+	hook    *Hook
+	tracker Tracker
+	outbox  *Outbox
 	waiting chan struct{} // there is a new message
 	changed chan struct{} // the outbox is to be stored
 
-	file   statefile.File[pager.Stored] // the zero value stores nothing
-	warned bool                         // about the file
+	file   statefile.File[Stored] // the zero value stores nothing
+	warned bool                   // about the file
 }
 
-func newPager(hook *findingHook, path string) *pageSender {
+func newPager(hook *Hook, path string) *pageSender {
 	p := &pageSender{hook: hook, waiting: make(chan struct{}, 1), changed: make(chan struct{}, 1)}
 	p.file.Path = path
 	left, err := p.file.Read()
@@ -35,12 +34,12 @@ func newPager(hook *findingHook, path string) *pageSender {
 	}
 	maskStored(hook.values, &left)
 	p.tracker.Resume(left)
-	p.outbox = pager.NewOutbox(left)
+	p.outbox = NewOutbox(left)
 	return p
 }
 
 // maskStored masks the pages in a file, which a release that did not mask them may have written.
-func maskStored(values *privacy.Redactor, left *pager.Stored) {
+func maskStored(values *privacy.Redactor, left *Stored) {
 	for i := range left.Firing {
 		p := &left.Firing[i]
 		p.Finding, p.Latest = values.Finding(&p.Finding), values.Finding(&p.Latest)
@@ -58,7 +57,7 @@ func signalOnce(c chan struct{}) {
 	}
 }
 
-func (p *pageSender) next(s *model.Snapshot, cluster string, policy pager.Policy) {
+func (p *pageSender) next(s *model.Snapshot, cluster string, policy Policy) {
 	messages := p.tracker.Next(s, policy)
 	for i := range messages {
 		messages[i].Cluster = cluster
@@ -72,7 +71,7 @@ func (p *pageSender) next(s *model.Snapshot, cluster string, policy pager.Policy
 
 // deliver sends the messages until stopping is closed, and then tries once more.
 func (p *pageSender) deliver(ctx context.Context, stopping <-chan struct{}) {
-	send := func(m *pager.Message, allOver bool) error {
+	send := func(m *Message, allOver bool) error {
 		return p.hook.page(ctx, pageEvent(m, allOver))
 	}
 	for failures := 0; ; {
@@ -95,13 +94,13 @@ func (p *pageSender) deliver(ctx context.Context, stopping <-chan struct{}) {
 
 // pageEvent returns the input of the program. One that keys its alert by the cluster ends it when incident is ended, so
 // only the last problem says that.
-func pageEvent(m *pager.Message, allOver bool) *findingEvent {
-	e := &findingEvent{
+func pageEvent(m *Message, allOver bool) *Event {
+	e := &Event{
 		Event: "lasts", At: m.At, Cluster: m.Cluster, Finding: m.Problem.Finding, Headline: m.Headline,
 		Incident: m.Change, Began: m.Problem.First, Problem: m.Problem.Key, ProblemChange: m.Change,
 		Worsenings: new(m.Problem.Worsenings),
 	}
-	if m.Change != pager.Ended {
+	if m.Change != Ended {
 		return e
 	}
 	e.Event, e.Lasted = "quiet", int64(m.Problem.Last.Sub(m.Problem.First)/time.Second)+1

@@ -1,4 +1,4 @@
-package cli
+package pager
 
 import (
 	"os"
@@ -9,10 +9,10 @@ import (
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/pager"
 )
 
 func TestTheHookGetsNoValuesEvenFromPagesThatWereStoredWithThem(t *testing.T) {
+	const literal = "740119283"
 	const title = "shop_app: delete from users where token = " + literal
 	s := snapshotWith(0, "a", title)
 	s.Marked = true
@@ -20,15 +20,14 @@ func TestTheHookGetsNoValuesEvenFromPagesThatWereStoredWithThem(t *testing.T) {
 		{Kind: model.MarkUser, To: 8}, {Kind: model.MarkStatement, From: 10, To: len(title)},
 	}
 	heard, pages := filepath.Join(t.TempDir(), "heard"), filepath.Join(t.TempDir(), "pages.json")
-	old := pager.Problem{Key: "old", Finding: s.Findings[0], Latest: model.Finding{Rule: "old"}}
-	unsent := pager.Message{Change: pager.Began, Problem: old, At: findingsAt().At, Headline: title}
-	left := pager.Stored{Firing: []pager.Problem{old}, Unsent: []pager.Message{unsent}}
-	actiontest.Must(t, statefile.File[pager.Stored]{Path: pages}.Write(left))
+	old := Problem{Key: "old", Finding: s.Findings[0], Latest: model.Finding{Rule: "old"}}
+	unsent := Message{Change: Began, Problem: old, At: findingsAt().At, Headline: title}
+	left := Stored{Firing: []Problem{old}, Unsent: []Message{unsent}}
+	actiontest.Must(t, statefile.File[Stored]{Path: pages}.Write(left))
 
-	hook := startFindingHook(t.Context(), &streams{err: t.Output()},
-		running("sh", "-c", `cat >>"$0"`, heard), "", pages)
-	hook.compare(s, "shop")
-	hook.stop()
+	hook := StartHook(t.Context(), t.Output(), running("sh", "-c", `cat >>"$0"`, heard), "", pages)
+	hook.Compare(s, "shop")
+	hook.Stop()
 
 	text, err := os.ReadFile(heard)
 	actiontest.Must(t, err)
