@@ -88,9 +88,7 @@ func (a *App) Run(ctx context.Context, args []string) int {
 		}
 	}()
 	root := newRootCommand(a.std, a.res, a.sessions) //nolint:contextcheck // a command gets its context later
-	args = splitSSHFlag(expandPasswordFlag(args))
-	yieldToCluster(a.res.env, root, args) //nolint:contextcheck // likewise
-	root.SetArgs(args)
+	root.SetArgs(splitSSHFlag(expandPasswordFlag(args)))
 	root.SetIn(a.std.in)
 	root.SetOut(a.std.out)
 	root.SetErr(a.std.err)

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"io"
 	"net"
 	"slices"
 	"strings"
@@ -71,24 +70,4 @@ func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {
 	_, err := lookup(ctx, host)
 	dns, failed := errors.AsType[*net.DNSError](err)
 	return failed && !dns.IsTimeout
-}
-
-// laterCommands were added when clusters could already have their names.
-var laterCommands = []string{"top", "writes", "salvage"}
-
-// yieldToCluster removes a later command if the line, without it, opens a configured cluster of that name.
-func yieldToCluster(env config.Env, root *cobra.Command, args []string) {
-	c, _, err := root.Find(args)
-	if err != nil || !slices.Contains(laterCommands, c.Name()) {
-		return
-	}
-	flags := newRootCommand(nil, &resolver{}, sessionBuilder{}).Flags()
-	flags.SetOutput(io.Discard)
-	if flags.Parse(args) != nil {
-		return
-	}
-	file, _ := flags.GetString("config")
-	if namesCluster(env, &config.Flags{Args: flags.Args(), ConfigFile: file}) {
-		root.RemoveCommand(c)
-	}
 }

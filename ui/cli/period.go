@@ -24,14 +24,10 @@ func (f *timeFlag) Set(text string) (err error) {
 	return err
 }
 
-// releasedAs keeps the name under which a flag was released, when it took any string.
+// releasedAs keeps the name under which a flag was released.
 func releasedAs(flags *pflag.FlagSet, name, earlier string) {
-	flags.Var(stringValue{flags.Lookup(name).Value}, earlier, "same as --"+name)
+	flags.Var(flags.Lookup(name).Value, earlier, "same as --"+name)
 }
-
-type stringValue struct{ pflag.Value }
-
-func (stringValue) Type() string { return "string" }
 
 type zoneFlag struct{ *time.Location }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/ui/cli/top"
-	"github.com/galeratop/galeratop/ui/config"
 )
 
 func TestTopRanksAClusterAndItsRecording(t *testing.T) {
@@ -34,15 +33,11 @@ func TestTopRanksAClusterAndItsRecording(t *testing.T) {
 	})
 }
 
-func TestAClusterWithTheNameOfALaterCommandStillOpens(t *testing.T) {
-	for _, name := range laterCommands {
+func TestACommandDoesNotGiveWayToAClusterOfItsName(t *testing.T) {
+	for _, name := range []string{"top", "writes", "salvage"} {
 		path := program.File(t, "config.toml", "[clusters."+name+"]\nseeds = ['127.0.0.1:1']\n")
-		for line, opens := range map[string]bool{name: true, "--ascii " + name: true, name + " " + name: false} {
-			root, args := testRoot(), append(strings.Fields(line), "--config", path)
-			yieldToCluster(config.OSEnv(), root, args)
-			if c, _, _ := root.Find(args); (c == root) != opens {
-				t.Errorf("%s runs %s", line, c.Name())
-			}
+		if got := runCommand(t, name, "--config", path, "--ascii"); !strings.Contains(got.Err, "unknown flag") {
+			t.Errorf("want the command %s, which refuses a flag of the console; got %+v", name, got)
 		}
 	}
 }

@@ -77,7 +77,7 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		args := []string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}
+		args := []string{"verify", "--json", "-u", sim.User(), "--password=" + sim.Password()}
 		got := runWithDialer(t, sim.Dial, slices.Concat(args, sim.Addresses())...)
 		var r verify.Result
 		if err := json.Unmarshal([]byte(got.Out), &r); err != nil {

@@ -131,7 +131,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		if _, code := reportAs(t, "galeratop", "--schema", "shpo"); code != program.ExitUnknown {
 			t.Errorf("a report on a schema that does not exist ends with %d", code)
 		}
-		if got := labtest.RunAs(t, "galeratop", all, "verify", "--fast"); got.Code != 0 {
+		if got := labtest.RunAs(t, "galeratop", all, "verify"); got.Code != 0 {
 			t.Errorf("verify: %+v", got)
 		}
 	})

@@ -96,7 +96,7 @@ func TestAClusterBelowAMySQLSource(t *testing.T) {
 	write("CREATE DATABASE shop COLLATE utf8mb4_general_ci", "CREATE TABLE shop.t (id INT PRIMARY KEY)",
 		"INSERT INTO shop.t VALUES (1)", "SET sql_log_bin = 0", "INSERT INTO shop.t VALUES (2)", "SET sql_log_bin = 1")
 	b.waitRunning()
-	run(`"odd_ones_out":[],"differ_from_source":["db1","db2"]`, "verify", "--json", "--fast")
+	run(`"odd_ones_out":[],"differ_from_source":["db1","db2"]`, "verify", "--json")
 
 	write("CREATE TABLE shop.j (id INT PRIMARY KEY, doc JSON)", "INSERT INTO shop.j VALUES (1, '[]')")
 	b.waitFor("stop", func(link map[string]string) bool { return link["Slave_SQL_Running"] == "No" })

@@ -235,7 +235,7 @@ func (o *told) facts() (all []string) {
 func (s *siteOfSettings) answers() (all []string) {
 	var asking sync.WaitGroup
 	var mutex sync.Mutex
-	for _, args := range [][]string{{"check"}, {"report"}, {"doctor"}, {"verify", "--fast"}} {
+	for _, args := range [][]string{{"check"}, {"report"}, {"doctor"}, {"verify"}} {
 		ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
 		var complaint strings.Builder
 		cmd := s.command(ctx, "site", append(args, "--format=json")...)

@@ -42,7 +42,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	}
 	labtest.AllSynced(t, c)
 
-	x := run("verify", "--fast")
+	x := run("verify")
 	if code := x.WaitExit(); code != 2 {
 		t.Errorf("rows that differ end a comparison with %d", code)
 	}
@@ -50,7 +50,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	x.Shows("db3")
 
 	labtest.Exec(t, three, "SET SESSION wsrep_on = OFF", "UPDATE split.t SET v = 'left' WHERE i = 2")
-	x = run("verify", "--fast")
+	x = run("verify")
 	x.Shows("You can now confirm")
 	x.Shows("Type " + c.Name)
 	_, _ = x.Screen.WriteString(c.Name + "\n")
