@@ -92,7 +92,7 @@ func alterTarget(
 ) error {
 	hosts := HostsOf(t)
 	o.Judging.Private = t.Privacy
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, true, alter.Demand)
+	w, lasting, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, true, alter.Demand)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func alterTarget(
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: session}
 	guide.Request(rolling.Order{Drain: o.Drain, Index: order})
 	w.Guide = guide
-	return withRefusedCode(w.Run(ctx))
+	return withRefusedCode(w.Run(ctx, lasting))
 }
 
 // runAsItIs runs an instant change, and only advises on any other.

@@ -51,7 +51,7 @@ func (a *App) Serve(ctx context.Context, f config.Flags, listen string, o serve.
 func (a *App) Runner(
 	ctx context.Context, t *config.Target, hosts inventory.Hosts, audit *actions.Audit, settle bool,
 ) (runner *actions.Runner, stop func(), err error) {
-	w, stop, err := startWalkthrough(ctx, a.std, a.sessions, t, hosts, audit, settle, 0)
+	w, _, stop, err := startWalkthrough(ctx, a.std, a.sessions, t, hosts, audit, settle, 0)
 	if err != nil {
 		return nil, nil, err
 	}

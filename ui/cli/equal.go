@@ -48,7 +48,7 @@ func newEqualCommand(std *streams, res *resolver, sessions sessionBuilder) *cobr
 func equalTarget(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, audit *actions.Audit,
 ) error {
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, HostsOf(t), audit, true, 0)
+	w, _, stop, err := startWalkthrough(ctx, std, sessions, t, HostsOf(t), audit, true, 0)
 	if err != nil {
 		return err
 	}

@@ -44,11 +44,11 @@ func procedureTarget(
 const withLinks = model.SubjectUsage
 
 // startWalkthrough returns a walkthrough without a guide, fed with snapshots until stop is called. With settle, it
-// first waits for the findings to be confirmed. more is read besides what every action needs.
+// first waits for the findings to be confirmed. more is read besides what every action needs. lasting is for Run.
 func startWalkthrough(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
 	audit *actions.Audit, settle bool, more model.Subject,
-) (w *walkthrough.Walkthrough, stop func(), err error) {
+) (w *walkthrough.Walkthrough, lasting context.Context, stop func(), err error) {
 	reads := readsWork
 	if more&withLinks != 0 {
 		reads = readsResources
@@ -60,7 +60,7 @@ func startWalkthrough(
 	defer started()
 	if err := s.start(ctx, true); err != nil {
 		end()
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
 	err = requireGalera(s.first)
 	if err == nil && settle {
@@ -70,16 +70,15 @@ func startWalkthrough(
 	if err != nil {
 		s.stop()
 		end()
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
 	runner := s.runner(audit)
 	w = walkthrough.New(std.in, std.out, runner)
-	w.Lasting = lasting
 	if t.Privacy {
 		w.HideClients()
 	}
 	safe.Go(func() { w.Follow(s.Snapshots()) })
-	return w, func() {
+	return w, lasting, func() {
 		_ = closeRunner(ctx, std, runner) // the walkthrough has said what is left
 		closeBalancers(runner.Options.Balancers)
 		s.stop()

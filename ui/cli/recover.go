@@ -102,7 +102,7 @@ func recoverTarget(
 	if supposes {
 		sessions.apart = sessions.state().partings.Scratch()
 	}
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, o.Dry || o.keep != nil, 0)
+	w, lasting, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, o.Dry || o.keep != nil, 0)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func recoverTarget(
 			return err
 		}
 	}
-	return withRefusedCode(w.Run(ctx))
+	return withRefusedCode(w.Run(ctx, lasting))
 }
 
 // preview prints a step and returns the exit code for its kind.

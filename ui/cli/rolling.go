@@ -118,7 +118,7 @@ func rollTarget(
 	if o.dry {
 		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	}
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
+	w, lasting, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
 	if err != nil {
 		return err
 	}
@@ -150,5 +150,5 @@ func rollTarget(
 		}
 	}
 	safe.Go(w.ReadInput)
-	return withRefusedCode(w.Run(ctx))
+	return withRefusedCode(w.Run(ctx, lasting))
 }

@@ -30,7 +30,7 @@ func awaitStoppable(
 	audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	const unread = "not all members have been read yet"
 	why := unread
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
+	w, _, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
 	if err != nil && ctx.Err() != nil {
 		return notStoppable(ctx, o, why)
 	}

@@ -98,7 +98,7 @@ func dismissLosses(ctx context.Context, std *streams, res *resolver, sessions se
 	if err != nil {
 		return err
 	}
-	w, stop, err := startWalkthrough(ctx, std, sessions, t, HostsOf(t), audit, true, 0)
+	w, _, stop, err := startWalkthrough(ctx, std, sessions, t, HostsOf(t), audit, true, 0)
 	if err != nil {
 		return err
 	}

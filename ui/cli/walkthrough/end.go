@@ -19,15 +19,10 @@ func (w *Walkthrough) done(m *steps.Move) error {
 }
 
 // leave ends a procedure that is not complete: it offers to undo what stands, and says what is left in the end.
-//
-//nolint:contextcheck // Lasting is what remains of ctx after the first Ctrl-C
 func (w *Walkthrough) leave(ctx context.Context) {
 	g, ok := w.Guide.(steps.Leaver)
 	if !ok {
 		return
-	}
-	if ctx.Err() != nil && w.Lasting != nil {
-		ctx = w.Lasting
 	}
 	if w.neededNow() { // not as a step below: the signal that has brought us here may yet end ctx
 		w.returnNeeded(ctx)

@@ -22,12 +22,11 @@ import (
 type Walkthrough struct {
 	Guide  steps.Guide
 	Runner *actions.Runner
-	// Lasting, if set, outlives the Ctrl-C that ends the context of Run. What is left can be undone until it ends too.
-	Lasting context.Context //nolint:containedctx // Run needs two, and its signature is promised
 	// Brief prints only what has changed and what must be decided. The rest is shown on request.
 	Brief bool
 
-	updated chan struct{} // signals a new snapshot
+	updated chan struct{}   // signals a new snapshot
+	over    <-chan struct{} // closed when nobody waits for a running step any more
 	in      io.Reader
 	input   lineReader
 	out     io.Writer
@@ -114,14 +113,17 @@ func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 }
 
 // Run works through the steps. It returns nil only if the procedure is complete; otherwise it has said what is left,
-// and offered to undo it.
-func (w *Walkthrough) Run(ctx context.Context) error {
+// and offered to undo it. lasting outlives the Ctrl-C that ends ctx: what is left can be undone until it ends too.
+func (w *Walkthrough) Run(ctx, lasting context.Context) error {
+	w.over = lasting.Done()
 	w.Print("Leave at any time with q or Ctrl-C; run the same command again to continue.")
 	if w.Brief {
 		w.Print("At any question, " + detailsWord + " shows all evidence and checks. Reading the cluster ...")
 	}
 	err := w.walk(ctx)
-	if err != nil {
+	if err != nil && ctx.Err() != nil {
+		w.leave(lasting)
+	} else if err != nil {
 		w.leave(ctx)
 	}
 	return err
@@ -416,11 +418,8 @@ const logGrace = time.Second
 // printProgress passes a run's updates to tell, and shows how far a long one has come. It reports whether the run
 // has ended: a second Ctrl-C does not wait for that.
 func (w *Walkthrough) printProgress(news <-chan actions.Progress, note string, tell func(actions.Progress)) bool {
-	var over <-chan struct{}
+	over := w.over
 	var grace <-chan time.Time
-	if w.Lasting != nil {
-		over = w.Lasting.Done()
-	}
 	redraw := time.NewTicker(time.Second)
 	defer redraw.Stop()
 	for began := time.Now(); ; {
