@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"os/exec"
 	"runtime"
 	"runtime/metrics"
 	"testing"
@@ -27,6 +29,14 @@ func TestOnlyWhatIsScannedEarnsRoomForGarbage(t *testing.T) {
 }
 
 func TestThePaceFollowsTheHeap(t *testing.T) {
+	const alone = "GALERATOP_TEST_ALONE" // other tests leave too much on the heap, and must keep their pace
+	if os.Getenv(alone) == "" {
+		t.Setenv(alone, "1")
+		if out, err := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$").CombinedOutput(); err != nil {
+			t.Errorf("%v: %s", err, out)
+		}
+		return
+	}
 	await := func(want uint64) {
 		t.Helper()
 		read := []metrics.Sample{{Name: "/gc/gogc:percent"}}

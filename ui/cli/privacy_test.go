@@ -147,7 +147,7 @@ func plantSecrets(t *testing.T) (run func(settings, line string) string) {
 	root, err := filepath.Abs("../..")
 	must(t, err)
 	words := map[string]string{
-		"ROOT": root, "CACHE": root + "/internal/writeset/testdata",
+		"ROOT": root, "CACHE": root + "/collector/writeset/testdata",
 		"SELECT": "SELECT * FROM orders WHERE id = " + literal,
 		"IN": directoryWith(t, map[string]string{
 			"slow.log": slowLog, "db1.err": errorLog,
