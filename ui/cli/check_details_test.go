@@ -20,8 +20,8 @@ func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
 	for _, args := range []string{"dead", "--all dead", "--format nagios dead"} {
 		synctest.Test(t, func(t *testing.T) {
 			check := append([]string{"check", "--no-defaults", "--config", path}, strings.Fields(args)...)
-			plain := program.CommandWithDialer(t, refuse, check...)
-			long := program.CommandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
+			plain := runWithDialer(t, refuse, check...)
+			long := runWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
 			details, same := strings.CutPrefix(long.Out, plain.Out)
 			explained := strings.Contains(details, "[nobody-answers]") && strings.Contains(details, "do 1:")
 			if !same || long.Code != plain.Code || !explained {
@@ -54,8 +54,8 @@ func TestOnlyASourceThatHangsEndsTheOK(t *testing.T) {
 			{Rule: "source-unreached", About: sim.Addresses()[0], Level: model.LevelNotice, Kind: model.KindStanding},
 		}}
 		flags := config.Flags{ConfigFile: program.File(t, "config.toml", ""), NoDefaults: true, Args: sim.Addresses()}
-		for name, a := range map[string]*app{"hangs": {dial: mute}, "denies": {dial: sim.Dial}, "refuses": {dial: refuse}} {
-			target, err := a.target(t.Context(), flags)
+		for name, dial := range map[string]dialFunc{"hangs": mute, "denies": sim.Dial, "refuses": refuse} {
+			target, err := New(Setup{Dial: dial}).res.target(t.Context(), flags)
 			if err != nil {
 				t.Fatal(err)
 			}

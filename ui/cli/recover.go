@@ -39,9 +39,9 @@ Nothing can be confirmed in advance: there is no flag for that.
 confirmation, 5 a question is open, 6 something is in progress or to be done by hand, 7 refused; 1 to 3 as elsewhere.
 Without it: 0 the cluster is complete, 1 left before that, 7 refused.`
 
-func (a *app) recover() *cobra.Command {
+func newRecoverCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
-	var o recoverOptions
+	var o RecoverOptions
 	c := &cobra.Command{
 		Use:     "recover [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Recover from a crash, a lost quorum or a split brain",
@@ -49,13 +49,13 @@ func (a *app) recover() *cobra.Command {
 		Example: "galeratop recover --ssh db1\ngaleratop recover --dry-run shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
-	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
-		return a.runRecover(ctx, f, o)
+	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
+		return runRecover(ctx, std, res, sessions, f, o)
 	})
 	connectFlags(c.Flags(), &f)
-	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the next step and exit")
+	c.Flags().BoolVar(&o.Dry, "dry-run", false, "print the next step and exit")
 	c.Flags().BoolVar(&o.details, "details", false, "show all evidence and each line of progress at every step")
-	jsonFlags(c, &o.json)
+	jsonFlags(c, &o.JSON)
 	c.Flag("format").Usage += "; json only with --dry-run"
 	c.Flags().StringSliceVar(&o.keep, "keep", nil,
 		"keep the data of these nodes, as after a restore or a comparison, and rebuild all others by SST")
@@ -66,49 +66,55 @@ func (a *app) recover() *cobra.Command {
 	return c
 }
 
-type recoverOptions struct {
-	dry, json, details bool
+// RecoverOptions has the flags of recover.
+type RecoverOptions struct {
+	Dry, JSON, details bool
 	keep               []string
 	copyDir            string
 }
 
-func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) error {
+func runRecover(
+	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o RecoverOptions,
+) error {
 	switch {
-	case o.json && !o.dry:
+	case o.JSON && !o.Dry:
 		return usage("--format json or --json requires --dry-run")
 	case o.copyDir != "" && !path.IsAbs(o.copyDir):
 		return usage("--copy-dir needs an absolute path on the nodes' hosts")
-	case !o.dry && !a.onTerminal():
+	case !o.Dry && !std.onTerminal():
 		return usage("recover asks before every step and needs a terminal; --dry-run prints the next step without one")
 	}
-	t, audit, err := a.procedureTarget(ctx, f)
+	t, audit, err := procedureTarget(ctx, res, sessions.state(), f)
 	if err != nil {
 		return err
 	}
 	t.Refresh = procedureRefresh / 2 // each step waits for a sample
-	return a.recoverTarget(ctx, t, hostsOf(t), o, audit)
+	return recoverTarget(ctx, std, sessions, t, HostsOf(t), o, audit)
 }
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
-func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts inventory.Hosts, o recoverOptions, audit *actions.Audit) error {
+func recoverTarget(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
+	o RecoverOptions, audit *actions.Audit,
+) error {
 	hosts.CopyDir = strings.TrimRight(o.copyDir, "/")
-	supposes := o.dry && o.keep != nil
+	supposes := o.Dry && o.keep != nil
 	if supposes {
-		a.apart = a.state().partings.Scratch()
+		sessions.apart = sessions.state().partings.Scratch()
 	}
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil, 0)
+	w, lasting, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, o.Dry || o.keep != nil, 0)
 	if err != nil {
 		return err
 	}
 	defer stop()
 	w.Guide = &recovery.Assistant{Runner: w.Runner, Hosts: &hosts, Session: w.Runner.Options.Session}
 	if supposes {
-		if err := supposeKeep(a.apart, w.Runner.Latest(), o.keep); err != nil {
+		if err := supposeKeep(sessions.apart, w.Runner.Latest(), o.keep); err != nil {
 			return err
 		}
 	}
-	if o.dry {
-		return a.preview(w.Preview(ctx), o.json)
+	if o.Dry {
+		return preview(std, w.Preview(ctx), o.JSON)
 	}
 	w.Brief = !o.details
 	safe.Go(w.ReadInput)
@@ -117,16 +123,16 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts invento
 			return err
 		}
 	}
-	return withRefusedCode(w.Run(ctx))
+	return withRefusedCode(w.Run(ctx, lasting))
 }
 
 // preview prints a step and returns the exit code for its kind.
-func (a *app) preview(m *steps.Move, asJSON bool) error {
+func preview(std *streams, m *steps.Move, asJSON bool) error {
 	write := walkthrough.WriteText
 	if asJSON {
 		write = walkthrough.WriteJSON
 	}
-	if err := write(a.out, m); err != nil {
+	if err := write(std.out, m); err != nil {
 		return err
 	}
 	if code := recoverCodes[m.Kind]; code != exitOK {

@@ -21,15 +21,16 @@ const (
 
 // awaitStoppable returns nil only once the node may be stopped. The timeout includes connecting, so that a caller knows
 // the latest moment of a yes.
-func (a *app) awaitStoppable(
-	ctx context.Context, t *config.Target, hosts inventory.Hosts, o rollingOptions, audit *actions.Audit,
+func awaitStoppable(
+	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, hosts inventory.Hosts,
+	o RollingOptions, audit *actions.Audit,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
 	audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	const unread = "not all members have been read yet"
 	why := unread
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, withLinks)
+	w, _, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
 	if err != nil && ctx.Err() != nil {
 		return notStoppable(ctx, o, why)
 	}
@@ -38,7 +39,7 @@ func (a *app) awaitStoppable(
 	}
 	defer stop()
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: w.Runner.Options.Session}
-	guide.Request(rolling.Order{Upgrade: o.upgrade, Settle: o.settle})
+	guide.Request(rolling.Order{Upgrade: o.upgrade, Settle: o.Settle})
 	for {
 		s, updated := w.Runner.Observed()
 		discovered := s.Tick >= discoveryTicks
@@ -64,7 +65,7 @@ func (a *app) awaitStoppable(
 	}
 }
 
-func notStoppable(ctx context.Context, o rollingOptions, why string) error {
+func notStoppable(ctx context.Context, o RollingOptions, why string) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return &exitError{exitFailed, fmt.Errorf("interrupted; do not stop %s: %s", o.stoppable, why)}
 	}

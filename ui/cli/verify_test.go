@@ -10,7 +10,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -78,8 +77,8 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		args := []string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}
-		got := program.CommandWithDialer(t, sim.Dial, slices.Concat(args, sim.Addresses())...)
+		args := []string{"verify", "--json", "-u", sim.User(), "--password=" + sim.Password()}
+		got := runWithDialer(t, sim.Dial, slices.Concat(args, sim.Addresses())...)
 		var r verify.Result
 		if err := json.Unmarshal([]byte(got.Out), &r); err != nil {
 			t.Fatal(err, got.Err)

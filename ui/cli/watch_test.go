@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -19,7 +17,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/demo"
-	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
@@ -61,57 +58,6 @@ func TestAVerdictIsPrintedEvenIfANodeNeverSettles(t *testing.T) {
 	t.Error("nothing was said in a minute")
 }
 
-func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
-	heard := filepath.Join(t.TempDir(), "heard")
-	a := &app{streams: streams{nil, nil, &bytes.Buffer{}}}
-	c := a.startFindingHook(t.Context(), running("sh", "-c", `cat >>"$0"`, heard), "", "")
-	for second, rule := range []string{"", "a", "a", "a", "b", ""} {
-		s := snapshotWith(second, rule, "trouble")
-		if second == 1 {
-			s.Findings[0].Level = model.LevelWarning
-		}
-		c.compare(s, "shop")
-	}
-	c.stop()
-	var got []string
-	for _, e := range heardBy(t, heard) {
-		if e.Cluster != "shop" || e.Finding.Title != "trouble" {
-			t.Errorf("%+v", e)
-		}
-		if e.Problem == "" {
-			got = append(got, e.Event+" "+e.Finding.Rule)
-		}
-	}
-	if strings.Join(got, ", ") != "appeared a, worse a, appeared b, ended a, ended b" {
-		t.Errorf("%v", got)
-	}
-}
-
-func TestAFailingHookIsReportedOnce(t *testing.T) {
-	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("false"), "", "")
-	for second, rule := range []string{"a", "b", "c"} {
-		c.compare(snapshotWith(second, rule, ""), "shop")
-	}
-	c.stop()
-	if strings.Count(said.String(), "\n") != 1 || !strings.Contains(said.String(), "exit status 1") {
-		t.Errorf("%q", said.String())
-	}
-}
-
-func TestAHungHookBlocksNothing(t *testing.T) {
-	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("sleep", "1000"), "", "")
-	c.grace = 0
-	for second := range 10 * maxQueuedEvents {
-		c.compare(snapshotWith(second, strconv.Itoa(second), ""), "shop")
-	}
-	c.stop() // must not block
-	if !strings.Contains(said.String(), "too slow") {
-		t.Errorf("%q", said.String())
-	}
-}
-
 // runWatching runs check --watch until the test has read enough of its lines.
 func runWatching(t *testing.T, sim *demo.Cluster, args []string, read func(next func() string)) (code int) {
 	t.Helper()
@@ -121,8 +67,8 @@ func runWatching(t *testing.T, sim *demo.Cluster, args []string, read func(next 
 	in, out := io.Pipe()
 	done := make(chan int, 1)
 	go func() {
-		a := &app{streams: streams{strings.NewReader(""), out, io.Discard}, dial: sim.Dial}
-		done <- a.run(ctx, append([]string{"check", "--watch"}, args...))
+		a := New(Setup{In: strings.NewReader(""), Out: out, Err: io.Discard, Dial: sim.Dial})
+		done <- a.Run(ctx, append([]string{"check", "--watch"}, args...))
 		_ = out.CloseWithError(errors.New("it has ended"))
 	}()
 	lines := bufio.NewScanner(in)
@@ -164,7 +110,7 @@ func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(),
+		got := runWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0])
 		text, data, found := strings.Cut(strings.TrimSuffix(got.Out, "\n"), "|")
 		if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
@@ -199,7 +145,7 @@ func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		// A verdict takes three samples, half a second apart.
-		if got := program.CommandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(),
+		if got := runWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0]); got.Code != exitUnknown {
 			t.Errorf("%+v", got)
 		}

@@ -235,7 +235,7 @@ func (o *told) facts() (all []string) {
 func (s *siteOfSettings) answers() (all []string) {
 	var asking sync.WaitGroup
 	var mutex sync.Mutex
-	for _, args := range [][]string{{"check"}, {"report"}, {"doctor"}, {"verify", "--fast"}} {
+	for _, args := range [][]string{{"check"}, {"report"}, {"doctor"}, {"verify"}} {
 		ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
 		var complaint strings.Builder
 		cmd := s.command(ctx, "site", append(args, "--format=json")...)
@@ -323,7 +323,7 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		}
 	}
 	s.set("init_connect = 'INSERT INTO audit.logins VALUES (1)'")
-	if got := program.Command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.Code != 3 ||
+	if got := labtest.Command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.Code != 3 ||
 		!strings.Contains(got.Out, "init_connect") {
 		t.Errorf("an init_connect that fails: %+v", got)
 	}
