@@ -52,7 +52,7 @@ func anchors(t *testing.T, page string) (ids []string) {
 
 func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
 	linked, ids := map[string]bool{}, map[string][]string{}
-	for _, page := range slices.Concat(glob(t, "*.md"), glob(t, "*/*.md"), glob(t, "../*.md")) {
+	for _, page := range slices.Concat(glob(t, "../docs/*.md"), glob(t, "../docs/*/*.md"), glob(t, "../*.md")) {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			if strings.Contains(m[1], "://") {
 				continue
@@ -73,7 +73,7 @@ func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
 			}
 		}
 	}
-	for _, picture := range append(glob(t, "*.svg"), glob(t, "*.png")...) {
+	for _, picture := range append(glob(t, "../docs/*.svg"), glob(t, "../docs/*.png")...) {
 		if !linked[filepath.Clean(picture)] {
 			t.Errorf("no page shows %s", picture)
 		}

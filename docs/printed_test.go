@@ -34,6 +34,7 @@ func verbsIn(text string) (verbs []string) {
 func sourceTexts(t *testing.T) (texts map[string]string, tests []string) {
 	t.Helper()
 	texts = map[string]string{}
+	standsIn := regexp.MustCompile(`^internal/(demo|testkit|labtest)`)
 	testName := regexp.MustCompile(`(?m)^func (Test\w+)`)
 	must(t, filepath.WalkDir("..", func(path string, _ fs.DirEntry, err error) error {
 		folder := strings.TrimPrefix(filepath.ToSlash(filepath.Dir(path)), "../")
@@ -43,7 +44,7 @@ func sourceTexts(t *testing.T) (texts map[string]string, tests []string) {
 			for _, m := range testName.FindAllStringSubmatch(read(t, path), -1) {
 				tests = append(tests, m[1])
 			}
-		case !strings.HasPrefix(folder, "internal/demo") && !strings.HasPrefix(folder, "internal/testkit"):
+		case !standsIn.MatchString(folder):
 			texts[folder] += literals(read(t, path))
 		}
 		return err

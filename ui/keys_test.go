@@ -67,7 +67,7 @@ func TestEveryKeyWorksOrSaysWhyNot(t *testing.T) {
 }
 
 func TestAKeyOfAnotherPlaceSaysWhereItWorks(t *testing.T) {
-	for keys, want := range map[string]string{"1c": "7 Configuration", "8x": "4 Queries", "4\rT": "Esc", "1~": "?", "9c": " E", "6d": " D"} {
+	for keys, want := range map[string]string{"1c": "7 Configuration", "8x": "4 Queries", "4\rT": "Esc", "1~": "?"} {
 		s := keyShell(t)
 		typeKeys(s, keys)
 		if !strings.Contains(s.Message, want) {

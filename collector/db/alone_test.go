@@ -32,7 +32,8 @@ func TestThereIsOneWayToTheServer(t *testing.T) {
 	files, parsed := token.NewFileSet(), 0
 	err := filepath.WalkDir(root, func(at string, _ fs.DirEntry, err error) error {
 		name := strings.TrimPrefix(filepath.ToSlash(at), root+"/")
-		exempt := within(name, "internal/testkit/", "internal/demo/") || strings.HasSuffix(name, "_test.go")
+		standsIn := within(name, "internal/testkit/", "internal/labtest/", "internal/demo/")
+		exempt := standsIn || strings.HasSuffix(name, "_test.go")
 		if err != nil || exempt || !strings.HasSuffix(name, ".go") {
 			return err
 		}

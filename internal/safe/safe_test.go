@@ -12,9 +12,10 @@ import (
 
 func TestNobodyElseStartsGoroutines(t *testing.T) {
 	bare := regexp.MustCompile(`(?m)(^\t+|[{;] )go [\w.]+\(|sync\.WaitGroup|AfterFunc\(\w+, func\(\) \{$`)
+	exempt := []string{".git", "internal/safe", "internal/testkit", "internal/labtest"}
 	root := os.DirFS("../..")
 	err := fs.WalkDir(root, ".", func(path string, d fs.DirEntry, err error) error {
-		if slices.Contains([]string{".git", "internal/safe", "internal/testkit"}, path) && d.IsDir() {
+		if slices.Contains(exempt, path) && d.IsDir() {
 			return fs.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {

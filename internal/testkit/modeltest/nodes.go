@@ -145,7 +145,7 @@ func Down(n *model.Node) {
 // Capture reads a SHOW GLOBAL STATUS that a real server printed.
 func Capture(t *testing.T, state string) model.Status {
 	t.Helper()
-	f, err := os.Open(filepath.Join("..", "testdata", "captures", "mariadb-10.11.19-galera-26.4.23-"+state+".tsv"))
+	f, err := os.Open(filepath.Join(capturesDir(), "mariadb-10.11.19-galera-26.4.23-"+state+".tsv"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,4 +163,16 @@ func NotAccepted(name string) *model.Node {
 	n := Silent(name)
 	n.Failure = &model.Failure{Kind: model.FailNotAccepted}
 	return n
+}
+
+// capturesDir climbs from the folder of the test, whose depth differs between the packages.
+func capturesDir() string {
+	dir := filepath.Join("testdata", "captures")
+	for range 4 {
+		if _, err := os.Stat(dir); err == nil {
+			break
+		}
+		dir = filepath.Join("..", dir)
+	}
+	return dir
 }
