@@ -34,14 +34,11 @@ const CodeNotRecorded = "not-recorded"
 // GiveUp records the user's decision to discard these nodes' writes. It replaces any earlier decision and holds until
 // an SST replaces their data.
 //
-//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
+//nolint:contextcheck,nolintlint // its note outlasts any caller; contextcheck misses this if its cache is warm
 func (r *Runner) GiveUp(ids []string) error {
-	if r.Options.Session.ReadOnly {
-		return errors.New(ReadOnly)
-	}
-	s := r.Latest()
-	if s == nil {
-		return errNoSnapshot
+	s, err := r.snapshotForDecision()
+	if err != nil {
+		return err
 	}
 	if slices.ContainsFunc(ids, func(id string) bool { return s.Node(id) == nil }) {
 		return fmt.Errorf("cannot record which nodes are given up: %w", ErrNodeGone)
@@ -58,6 +55,18 @@ func (r *Runner) GiveUp(ids []string) error {
 		return nil
 	}
 	return r.Options.Audit.givenUp(cmp.Or(r.Options.Session.Cluster, s.Cluster), auditNodes(s, ids), now)
+}
+
+// snapshotForDecision returns the snapshot that a person's decision is recorded against.
+func (r *Runner) snapshotForDecision() (*model.Snapshot, error) {
+	if r.Options.Session.ReadOnly {
+		return nil, errors.New(ReadOnly)
+	}
+	s := r.Latest()
+	if s == nil {
+		return nil, errNoSnapshot
+	}
+	return s, nil
 }
 
 // DivergenceErr returns an error if the record of diverged data is unreliable.
@@ -105,14 +114,11 @@ func (r *Runner) noteDivergence(p *Plan, result *Result) {
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
 // audit log can be written.
 //
-//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
+//nolint:contextcheck,nolintlint // its note outlasts any caller; contextcheck misses this if its cache is warm
 func (r *Runner) DeclareEqual(ids []string) error {
-	if r.Options.Session.ReadOnly {
-		return errors.New(ReadOnly)
-	}
-	s := r.Latest()
-	if s == nil {
-		return errNoSnapshot
+	s, err := r.snapshotForDecision()
+	if err != nil {
+		return err
 	}
 	if r.Options.Audit == nil {
 		return errors.New("there is no audit log, and nothing is recorded without one")

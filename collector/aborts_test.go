@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -20,9 +21,10 @@ func TestALogIsReadForAbortsOnlyWhileItGetsThem(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var reads int64
-			a := newAssembler(t.Context(), New(Options{FollowLog: func(context.Context, *model.Node) (LogNews, error) {
+			aborts := source.Aborts(func(context.Context, *model.Node) (source.LogNews, error) {
 				return func(context.Context) (string, *time.Location, error) { reads++; return "", time.UTC, c.err }, nil
-			}}))
+			})
+			a := newAssembler(t.Context(), New(Options{Sources: []source.Source{aborts}}))
 			for second := range int64(100) {
 				sample := &model.Sample{Slow: model.Slow{Variables: &model.Variables{Values: map[string]string{"wsrep_log_conflicts": c.setting}}}}
 				sample.Status.BFAborts = model.N(7 + second*c.growth)

@@ -43,10 +43,8 @@ type Options struct {
 	InFleet bool
 	// OnMember is told the address of each listed member until that answers. It is optional, and must not block.
 	OnMember func(address string)
-	// Limits are the rules to lower or silence.
-	Limits model.Limits
-	// LimitsNow, if set, is asked for each snapshot in place of Limits. It must not wait.
-	LimitsNow func() model.Limits
+	// Limits returns the rules to lower or silence, for each snapshot. It is optional, and must not wait.
+	Limits func() model.Limits
 	// Pods returns the cluster's pods at once. If it is set, they are the nodes, and no others are looked for.
 	Pods func() model.Pods
 	// Announced is set if the expected nodes are containers. It maps the addresses that they have now to those of their nodes.
@@ -59,28 +57,16 @@ type Options struct {
 	Identify func(ctx context.Context, n *model.Node) (*member.Identity, error)
 	// Log reads the error log on a node's host; nil without host access.
 	Log func(ctx context.Context, n *model.Node) (*splitbrain.Log, error)
-	// Size returns the size of a node's data directory in bytes; nil without host access.
-	Size func(ctx context.Context, n *model.Node, flavour model.Flavour) (int64, error)
 	// Presented returns the certificates on a node's group port, asked from its host; nil without host access.
 	Presented func(ctx context.Context, n *model.Node, endpoint string) ([]*x509.Certificate, error)
 	// Resources logs in to a node's host for its CPU, memory and disk; nil without host access, or if nobody looks at them.
 	Resources func(ctx context.Context, n *model.Node) (HostReader, error)
-	// FollowLog finds a node's error log, for the statements of its conflicts; nil without host access, or if nobody looks at them.
-	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
-	// Sources are read beside those that the other options stand for.
+	// Sources are read beside those that always run.
 	Sources []source.Source
 	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
 	// NextStart asks a node's host what its next start would do, after each call of Manager; nil without host access.
 	NextStart func(ctx context.Context, n *model.Node) *model.NextStart
-	// IndexChange reads a cluster's unfinished index change from the journal. It is optional, and may return nil.
-	IndexChange func(cluster string) *model.IndexChange
-	// OwnDesyncs reads from the journal who has desynced which node. It is optional, and needs IndexChange.
-	OwnDesyncs func(cluster string) []model.OwnDesync
-	// Backups finds the last backup, every few minutes. It is optional.
-	Backups func(ctx context.Context, members []*model.Node) model.Backups
-	// BackupMaxAge is the age from which that backup is a finding; 0 for none.
-	BackupMaxAge time.Duration
 }
 
 // Collector produces snapshots of one cluster. Create it with New and start it with Run.
@@ -133,10 +119,10 @@ func (c *Collector) Snapshots() <-chan *model.Snapshot { return c.out }
 
 // Limits returns the rules that are lowered or silenced, for checks beside the diagnosis.
 func (c *Collector) Limits() model.Limits {
-	if c.options.LimitsNow != nil {
-		return c.options.LimitsNow()
+	if c.options.Limits == nil {
+		return nil
 	}
-	return c.options.Limits
+	return c.options.Limits()
 }
 
 // Demand sets the slow subjects that are on screen.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -58,8 +59,8 @@ func namesDeadlock(s *model.Snapshot) bool {
 }
 
 // newsOf follows the log of one node, whichever is asked for.
-func newsOf(n *cluster.Node) func(context.Context, *model.Node) (LogNews, error) {
-	return func(context.Context, *model.Node) (LogNews, error) {
+func newsOf(n *cluster.Node) func(context.Context, *model.Node) (source.LogNews, error) {
+	return func(context.Context, *model.Node) (source.LogNews, error) {
 		read := 0
 		return func(context.Context) (string, *time.Location, error) {
 			text := n.Log()[read:]
@@ -94,7 +95,8 @@ func TestDeadlocksAndConflictsAreToldApart(t *testing.T) {
 		conflicts(t, func(n *model.Node) bool { return n.Rates.BFAborts.V > 0 && n.Rates.CertFailures.V == 0 })
 
 		must(t, c.Node(1).Exec(t.Context(), "SET GLOBAL wsrep_log_conflicts = ON"))
-		w := watch(t, Options{Seeds: c.Addresses(), Driver: credentials("mon"), FollowLog: newsOf(c.Node(1))})
+		sources := []source.Source{source.Aborts(newsOf(c.Node(1)))}
+		w := watch(t, Options{Seeds: c.Addresses(), Driver: credentials("mon"), Sources: sources})
 		w.within(60, "the statements of both", func(s *model.Snapshot) bool {
 			n := named(s, "db1")
 			return n != nil && n.Aborts != nil && slices.ContainsFunc(n.Aborts.Seen, func(a model.Abort) bool {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -103,7 +104,8 @@ func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 2, Nodes: c.Nodes()[:2], Reads: -1, Pause: 50 * time.Millisecond})
 	must(t, err)
 	defer load.Stop()
-	w := watch(t, Options{Seeds: c.Addresses(), Expected: c.Addresses(), Driver: credentials("mon"), Size: sizes(c)})
+	sources := []source.Source{source.Transfers(sizes(c))}
+	w := watch(t, Options{Seeds: c.Addresses(), Expected: c.Addresses(), Driver: credentials("mon"), Sources: sources})
 	w.shows("three nodes", synced(3))
 	must(t, c.Node(3).Stop(ctx))
 	must(t, c.Node(3).Wipe(ctx))

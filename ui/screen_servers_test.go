@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -95,7 +96,7 @@ func onCollector(
 	opt.ConfirmDelay = -1 // no confirm delay
 	look.Interval, look.Resolve, look.Apart = opt.Interval, demo.NoSuchHost, book
 	if hosts.Known() {
-		look.Log, look.Size = hosts.Log, hosts.Size
+		look.Log, look.Sources = hosts.Log, append(look.Sources, source.Transfers(hosts.Size))
 	}
 	feed := collector.New(look)
 	collected, ended := make(chan struct{}), make(chan struct{})

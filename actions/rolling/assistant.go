@@ -231,7 +231,7 @@ func hasRates(s *model.Snapshot) bool {
 
 // Next returns the next step for the current state. Completion is written to the journal before it is shown.
 //
-//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
+//nolint:contextcheck,nolintlint // its note outlasts any caller; contextcheck misses this if its cache is warm
 func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -290,7 +290,7 @@ func (a *Assistant) dropCache() {
 
 // Answer starts, resumes or aborts a rolling restart.
 //
-//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
+//nolint:contextcheck,nolintlint // its note outlasts any caller; contextcheck misses this if its cache is warm
 func (a *Assistant) Answer(m *steps.Move, text string) error {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -393,7 +393,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 
 // Ended notes the run on the hosts, and drops the cached readings.
 //
-//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
+//nolint:contextcheck,nolintlint // its note outlasts any caller; contextcheck misses this if its cache is warm
 func (a *Assistant) Ended(*steps.Move, actions.Result, []*inventory.Reading) {
 	a.mutex.Lock()
 	p := a.proc

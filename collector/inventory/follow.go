@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,7 +19,7 @@ func (h *Hosts) FollowLog(ctx context.Context, n *model.Node) (follower *host.Fo
 }
 
 // LogNews is FollowLog for the collector.
-func (h *Hosts) LogNews(ctx context.Context, n *model.Node) (collector.LogNews, error) {
+func (h *Hosts) LogNews(ctx context.Context, n *model.Node) (source.LogNews, error) {
 	follower, err := h.FollowLog(ctx, n)
 	if err != nil {
 		return nil, err

@@ -117,9 +117,9 @@ func printInstaller(
 }
 
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
-func (a sessionBuilder) discover(ctx context.Context, t *config.Target) *model.Snapshot {
+func (b sessionBuilder) discover(ctx context.Context, t *config.Target) *model.Snapshot {
 	t.Refresh = 500 * time.Millisecond
-	col := a.session(t, HostsOf(t), readsAll).Collector
+	col := b.session(t, HostsOf(t), readsAll).Collector
 	ctx, cancel := context.WithCancel(ctx)
 	var running safe.Workers
 	running.Go(func() { col.Run(ctx) })

@@ -203,10 +203,10 @@ func overSSH(ctx context.Context, sessions sessionBuilder, o *gather.Options, t 
 }
 
 // memberPoller returns a function that polls the members with the target's account.
-func (a sessionBuilder) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
+func (b sessionBuilder) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
-		col := a.session(t, HostsOf(t), readsLogs).Collector
+		col := b.session(t, HostsOf(t), readsLogs).Collector
 		col.Demand(model.SubjectVariables | model.SubjectMembers)
 		s, stop, err := Start(ctx, col, t, true)
 		if err != nil {

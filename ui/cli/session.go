@@ -59,27 +59,33 @@ type sessionBuilder struct {
 	onMember func(address string) // set in a fleet; see collector.Options
 }
 
-func (a sessionBuilder) newSession(
+func (b sessionBuilder) newSession(
 	t *config.Target, hosts inventory.Hosts, o collector.Options, reads hostReads,
 ) *session {
 	if hosts.Known() || hosts.Manager != nil {
 		o.Manager = hosts.ManagerOf
 	}
 	if hosts.Known() {
-		o.Log, o.Size, o.Presented, o.NextStart = hosts.Log, hosts.Size, hosts.Presented, hosts.NextStart
+		o.Log, o.Presented, o.NextStart = hosts.Log, hosts.Presented, hosts.NextStart
 	}
 	if hosts.Known() && reads >= readsResources {
 		o.Resources = hosts.Resources
 	}
-	if hosts.Known() && reads == readsAll {
-		o.FollowLog = hosts.LogNews
+	state := b.state()
+	o.Sources = append(sourcesOf(&hosts, &o, state, reads), o.Sources...)
+	balancers := func() []balancer.Client { return balancersOf(t) }
+	return &session{
+		Collector: collector.New(o), target: t, hosts: hosts, options: o, state: state, balancers: balancers,
 	}
-	state := a.state()
+}
+
+// sourcesOf returns what a collector reads beside its samples.
+func sourcesOf(hosts *inventory.Hosts, o *collector.Options, state stateDir, reads hostReads) (all []source.Source) {
 	site := &checks.Site{
-		Hosts: hosts, Driver: o.Driver, StateDir: state.path, Balancers: o.Balancers,
+		Hosts: *hosts, Driver: o.Driver, StateDir: state.path, Balancers: o.Balancers,
 		Aftermath: []source.Source{
 			accountlimit.Source(state.path, o.Driver),
-			salvage.Tracker{Store: o.Apart, Hosts: &hosts, Driver: o.Driver}.Source(),
+			salvage.Tracker{Store: o.Apart, Hosts: hosts, Driver: o.Driver}.Source(),
 		},
 		TraceLeft: func(s *model.Snapshot, n *model.Node) bool {
 			return nodes.TraceLeft(state.history(s.Cluster), n, s.At)
@@ -87,37 +93,40 @@ func (a sessionBuilder) newSession(
 	}
 	switch {
 	case reads == readsAll:
-		o.Sources = site.Sources()
+		all = site.Sources()
 	case reads >= readsWork:
-		o.Sources = site.Work()
+		all = site.Work()
 	}
-	balancers := func() []balancer.Client { return balancersOf(t) }
-	return &session{
-		Collector: collector.New(o), target: t, hosts: hosts, options: o, state: state, balancers: balancers,
+	if hosts.Known() {
+		all = append(all, source.Transfers(hosts.Size))
 	}
+	if hosts.Known() && reads == readsAll {
+		all = append(all, source.Aborts(hosts.LogNews))
+	}
+	return all
 }
 
-func (a sessionBuilder) session(t *config.Target, hosts inventory.Hosts, reads hostReads) *session {
-	return a.sessionTelling(t, hosts, reads, func(string) {}) // a line would break the screen, or a check's output
+func (b sessionBuilder) session(t *config.Target, hosts inventory.Hosts, reads hostReads) *session {
+	return b.sessionTelling(t, hosts, reads, func(string) {}) // a line would break the screen, or a check's output
 }
 
 // watchingSession is for a command that runs for months, and says on standard error what it has read again.
-func (a sessionBuilder) watchingSession(std *streams, t *config.Target) *session {
-	return a.sessionTelling(t, HostsOf(t), readsAll, func(text string) { std.warn(model.Printable(text, 500)) })
+func (b sessionBuilder) watchingSession(std *streams, t *config.Target) *session {
+	return b.sessionTelling(t, HostsOf(t), readsAll, func(text string) { std.warn(model.Printable(text, 500)) })
 }
 
-func (a sessionBuilder) sessionTelling(
+func (b sessionBuilder) sessionTelling(
 	t *config.Target, hosts inventory.Hosts, reads hostReads, tell func(string),
 ) *session {
-	o, settings := a.collectorOptions(t, hosts), t.Follow(tell)
-	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
-	o.LimitsNow = func() model.Limits { return settings().Limits }
-	s := a.newSession(t, hosts, o, reads)
+	o, settings := b.collectorOptions(t, hosts), t.Follow(tell)
+	o.Apart, o.InFleet, o.OnMember = cmp.Or(b.apart, o.Apart), b.inFleet, b.onMember
+	o.Limits = func() model.Limits { return settings().Limits }
+	s := b.newSession(t, hosts, o, reads)
 	s.settings = settings
 	return s
 }
 
-func (a sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts) collector.Options {
+func (b sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts) collector.Options {
 	backups := backups.Sources{
 		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups,
 		Expected: t.BackupMaxAge > 0,
@@ -125,10 +134,12 @@ func (a sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)),
 		Interval: t.Refresh, Driver: t.Driver,
-		Roster: a.state().roster(), Apart: a.state().partings, Announced: t.Announced(), Limits: t.Limits,
-		Balancers:   balancersOf(t),
-		IndexChange: a.state().unfinishedIndex, OwnDesyncs: a.state().desyncs,
-		Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
+		Roster: b.state().roster(), Apart: b.state().partings, Announced: t.Announced(),
+		Limits:    func() model.Limits { return t.Limits },
+		Balancers: balancersOf(t),
+		Sources: []source.Source{
+			source.Backups(backups.Read, t.BackupMaxAge), source.Journal(b.state().unfinishedIndex, b.state().desyncs),
+		},
 		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
 	}
 	if t.Site != nil {

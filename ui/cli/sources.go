@@ -33,14 +33,14 @@ func namesFiles(env config.Env, f *config.Flags) bool {
 }
 
 // quietCollector returns a collector that reads no logs.
-func (a sessionBuilder) quietCollector(t *config.Target) *collector.Collector {
-	o := a.collectorOptions(t, inventory.Hosts{})
+func (b sessionBuilder) quietCollector(t *config.Target) *collector.Collector {
+	o := b.collectorOptions(t, inventory.Hosts{})
 	o.Identify = identifier(t, HostsOf(t))
-	return a.newSession(t, inventory.Hosts{}, o, readsLogs).Collector
+	return b.newSession(t, inventory.Hosts{}, o, readsLogs).Collector
 }
 
 // membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.
-func (a sessionBuilder) membersWithHosts(
+func (b sessionBuilder) membersWithHosts(
 	ctx context.Context, t *config.Target, files string,
 ) (*inventory.Hosts, *model.Snapshot, error) {
 	hosts := HostsOf(t)
@@ -48,12 +48,12 @@ func (a sessionBuilder) membersWithHosts(
 		const text = "%s has no host_command, so its %s cannot be fetched: add --ssh, or name copies of them"
 		return nil, nil, usage(text, cmp.Or(t.Cluster, "the cluster"), files)
 	}
-	s, err := a.findMembers(ctx, t)
+	s, err := b.findMembers(ctx, t)
 	return &hosts, s, err
 }
 
-func (a sessionBuilder) findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
-	col := a.quietCollector(t)
+func (b sessionBuilder) findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
+	col := b.quietCollector(t)
 	col.Demand(model.SubjectVariables)
 	first, stop, err := Start(ctx, col, t, true)
 	if err != nil {

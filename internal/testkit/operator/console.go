@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/collector/source/checks"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
@@ -56,8 +57,8 @@ func Open(ctx context.Context, s *Site) (*Console, error) {
 	col := collector.New(collector.Options{
 		Cluster: "shop", Seeds: s.Addresses, Expected: s.Addresses, Interval: time.Second, Driver: s.Driver, Resolve: s.Resolve,
 		Roster: roster.File{Path: filepath.Join(s.State, "members.json")}, Apart: book,
-		Log: readLog, Size: s.Hosts.Size, Balancers: s.Balancers,
-		Sources: (&checks.Site{Hosts: s.Hosts, Driver: s.Driver}).Work(),
+		Log: readLog, Balancers: s.Balancers,
+		Sources: append((&checks.Site{Hosts: s.Hosts, Driver: s.Driver}).Work(), source.Transfers(s.Hosts.Size)),
 	})
 	col.Demand(model.SubjectMembers | model.SubjectVariables)
 	ctx, cancel := context.WithCancel(ctx)

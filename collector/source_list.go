@@ -6,13 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/source"
-	"github.com/galeratop/galeratop/model"
 )
 
-// LogNews returns the end of an error log at first, and then the lines that were added, with the zone of their times.
-type LogNews func(ctx context.Context) (text string, zone *time.Location, err error)
-
-// allSources returns Options.Sources, followed by those that the other options stand for.
+// allSources returns Options.Sources, followed by those that always run, or that need the assembler.
 func (a *assembler) allSources() []source.Source {
 	o := &a.c.options
 	all := slices.Concat(o.Sources, source.Statements(), []source.Source{
@@ -23,19 +19,6 @@ func (a *assembler) allSources() []source.Source {
 	}
 	if o.Resources != nil {
 		all = append(all, hostUsageSource)
-	}
-	if o.Size != nil {
-		all = append(all, source.Transfers(o.Size))
-	}
-	if o.FollowLog != nil {
-		follow := func(ctx context.Context, n *model.Node) (source.LogNews, error) { return o.FollowLog(ctx, n) }
-		all = append(all, source.Aborts(follow))
-	}
-	if o.Backups != nil {
-		all = append(all, source.Backups(o.Backups, o.BackupMaxAge))
-	}
-	if o.IndexChange != nil {
-		all = append(all, source.Journal(o.IndexChange, o.OwnDesyncs))
 	}
 	return all
 }
