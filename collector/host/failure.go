@@ -20,20 +20,6 @@ type Failure struct {
 // Cause classifies a server's startup error: one of the IDs in docs/reference/causes.md.
 type Cause string
 
-// The commonest causes.
-const (
-	CauseOwner   Cause = "owner"   // it is not allowed to read or write its files
-	CauseOptions Cause = "options" // it refuses an option
-	CausePort    Cause = "port"    // something else listens on its port
-	CauseSpace   Cause = "space"
-	CauseMemory  Cause = "memory"
-	CauseLocked  Cause = "locked"  // another server uses its data
-	CauseLibrary Cause = "library" // the Galera library cannot be loaded
-	CauseKeys    Cause = "keys"    // its data is encrypted
-	CauseCorrupt Cause = "corrupt" // it has read its data and cannot use it
-	CauseAlone   Cause = "alone"   // it found no member of its cluster
-)
-
 // causeOf returns the cause that explains most of the errors in a text. A problem of the host also makes the data look
 // corrupt, so it comes first.
 func causeOf(text string) Cause {
@@ -100,3 +86,12 @@ func (r *reader) failure(s *State) Part[Failure] {
 	r.readPresent(h, s.DataDir, s.Disk)
 	return known(failureOf(h))
 }
+
+// These remain for callers that do not take them from errorlog yet.
+const (
+	CauseOwner   = errorlog.CauseOwner
+	CauseOptions = model.CauseOptions
+	CausePort    = errorlog.CausePort
+	CauseCorrupt = errorlog.CauseCorrupt
+	CauseAlone   = model.CauseAlone
+)

@@ -2,6 +2,8 @@ package host
 
 import (
 	"testing"
+
+	"github.com/galeratop/galeratop/collector/errorlog"
 )
 
 // Ends of real logs.
@@ -32,14 +34,14 @@ const (
 
 func TestTheErrorThatKeptAServerFromStartingIsFound(t *testing.T) {
 	for log, want := range map[string]Failure{
-		wrongOwner:                        {"2026-12-22 18:32:11", "InnoDB: The data file './ibdata1' must be writable", CauseOwner},
-		misspelled:                        {"2026-12-22 18:34:35", "/usr/sbin/mariadbd: unknown variable 'innodb_buffer_pol_size=1G'", CauseOptions},
-		taken:                             {"2026-12-22 18:33:07", "WSREP: failed to open gcomm backend connection: 98: Failed to listen: bind: Address already in use", CausePort},
-		lonely:                            {"2026-12-22 18:35:37", "WSREP: failed to open gcomm backend connection: 110: failed to reach primary view", CauseAlone},
-		mysqlSays:                         {"2026-12-22 18:35:36", "The innodb_system data file 'ibdata1' must be writable", CauseOwner},
+		wrongOwner:                        {"2026-12-22 18:32:11", "InnoDB: The data file './ibdata1' must be writable", errorlog.CauseOwner},
+		misspelled:                        {"2026-12-22 18:34:35", "/usr/sbin/mariadbd: unknown variable 'innodb_buffer_pol_size=1G'", model.CauseOptions},
+		taken:                             {"2026-12-22 18:33:07", "WSREP: failed to open gcomm backend connection: 98: Failed to listen: bind: Address already in use", errorlog.CausePort},
+		lonely:                            {"2026-12-22 18:35:37", "WSREP: failed to open gcomm backend connection: 110: failed to reach primary view", model.CauseAlone},
+		mysqlSays:                         {"2026-12-22 18:35:36", "The innodb_system data file 'ibdata1' must be writable", errorlog.CauseOwner},
 		wrongOwner + starts:               {},
 		misspelled + starts + stops:       {},
-		wrongOwner + "\n" + lonely:        {"2026-12-22 18:35:37", "WSREP: failed to open gcomm backend connection: 110: failed to reach primary view", CauseAlone},
+		wrongOwner + "\n" + lonely:        {"2026-12-22 18:35:37", "WSREP: failed to open gcomm backend connection: 110: failed to reach primary view", model.CauseAlone},
 		"no stamps, [ERROR] nothing else": {},
 		"":                                {},
 	} {

@@ -98,7 +98,7 @@ esac`)
 		t.Errorf("%+v %v", h, err)
 	}
 	for _, facts.LogError = range []string{"", "/var/log/db.err"} {
-		if s, err := Inspect(t.Context(), way, "db1", facts); err != nil || s.Failed.Value.Cause != CauseOptions {
+		if s, err := Inspect(t.Context(), way, "db1", facts); err != nil || s.Failed.Value.Cause != model.CauseOptions {
 			t.Errorf("log_error %q: %+v %v", facts.LogError, s.Failed, err)
 		}
 	}

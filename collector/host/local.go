@@ -26,7 +26,7 @@ func isLocalHost(ctx context.Context, name string) bool {
 			return false
 		}
 	}
-	return slices.ContainsFunc(addresses, IsLocalAddress)
+	return slices.ContainsFunc(addresses, member.IsLocalAddress)
 }
 
 func isAddress(name string) bool {
@@ -38,6 +38,3 @@ func firstLabel(name string) string {
 	label, _, _ := strings.Cut(name, ".")
 	return label
 }
-
-// IsLocalAddress reports whether an interface of this host has the address.
-func IsLocalAddress(address string) bool { return member.IsLocalAddress(address) }

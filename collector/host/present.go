@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
-	"github.com/galeratop/galeratop/model"
 )
 
 // refutable are the causes that readPresent looks into.
-var refutable = []Cause{CauseSpace, CauseOwner, CausePort, CauseOptions, model.CauseGone}
+var refutable = []Cause{
+	model.CauseSpace, errorlog.CauseOwner, errorlog.CausePort, model.CauseOptions, model.CauseGone,
+}
 
 // readPresent adds what may refute the cause that the logs give. A host without such a cause is not asked.
 func (r *reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk]) {
@@ -29,12 +30,12 @@ func (r *reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk
 	if !h.Gone || r.transport.InContainer() { // a stopped container has neither its ports nor its options
 		return
 	}
-	switch o := h.OwnOutage(); Cause(o.Cause) {
-	case CauseOwner:
+	switch o := h.OwnOutage(); o.Cause {
+	case errorlog.CauseOwner:
 		now.OwnerCorrected = r.ownerCorrected(now.DataDir, o.At)
-	case CausePort:
+	case errorlog.CausePort:
 		now.PortsFree = r.portsFree(o.Line)
-	case CauseOptions:
+	case model.CauseOptions:
 		options := r.nextOptions()
 		now.OptionsAccepted = options.Known() && options.Value.Faults == nil
 		now.ProviderOptions = options.Value.Values["wsrep_provider_options"]

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -118,13 +119,13 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 // server's words in /tmp, so they are lost if that is full.
 func blameFullDisk(r *reader, failed *Error) {
 	unexplained := failed.Kind == Failed || (failed.Kind == StartBlocked && failed.Cause == "")
-	if !unexplained && failed.Cause != CauseSpace {
+	if !unexplained && failed.Cause != model.CauseSpace {
 		return
 	}
 	for _, dir := range []string{r.dataDir(r.options()).Value.Path, "/tmp"} {
 		text, _ := r.exec(Command{Argv: []string{"df", "-Pk", dir}, OnlyReads: true, AnyUser: dir == "/tmp"})
 		if disk, err := ParseDF(text); err == nil && disk.Full() {
-			failed.Kind, failed.Cause = StartBlocked, CauseSpace
+			failed.Kind, failed.Cause = StartBlocked, model.CauseSpace
 			failed.Text = "the disk of " + dir + " is full (" + failed.Text + ")"
 			return
 		}
@@ -139,11 +140,11 @@ func refusedToRun(err error) bool {
 
 // corruptionError returns the line in which the server reports corrupt data, or "".
 func corruptionError(text string) string {
-	if causeOf(text) != CauseCorrupt {
+	if causeOf(text) != errorlog.CauseCorrupt {
 		return ""
 	}
 	for line := range strings.Lines(text) {
-		if causeOf(line) == CauseCorrupt && strings.Contains(line, "[ERROR]") {
+		if causeOf(line) == errorlog.CauseCorrupt && strings.Contains(line, "[ERROR]") {
 			return model.Printable(strings.TrimSpace(line), lineLimit)
 		}
 	}

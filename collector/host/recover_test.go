@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -30,7 +31,7 @@ func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 }
 
 func TestAFullDiskExplainsARecoveryThatFailsWithoutACause(t *testing.T) {
-	for free, want := range map[string]Error{"0": {Kind: StartBlocked, Cause: CauseSpace}, "900000": {Kind: Failed}} {
+	for free, want := range map[string]Error{"0": {Kind: StartBlocked, Cause: model.CauseSpace}, "900000": {Kind: Failed}} {
 		way := fakeHost(t, `case "$*" in galera_recovery) echo "WSREP: Failed to recover position: ''" >&2; exit 1;;
 "ps "*) echo 1 S init;; "df -Pk /tmp") echo tmpfs 1000000 1 `+free+` 9% /tmp;; esac`)
 		_, err := Recover(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB}, nil)
