@@ -68,13 +68,12 @@ func (s *Service) holdSteps(op Operation) (steps []Step, _ error) {
 		}
 		return append(steps, reload), nil
 	}
-	for i, file := range files {
+	for _, file := range files {
 		// The text is an argument, so that sudoers can fix it: whoever may write any drop-in is root. The file asserts
 		// its own absence, so removing it is enough.
 		text := `[Unit]\nDescription=` + holdNotice + `\nAssertPathExists=!` + file + `\n`
 		folder := step(op, "install", "-d", "-m", "755", path.Dir(file))
 		write := step(op, "find", "/dev/null", "-fprintf", file, text)
-		folder.optional, write.optional = i > 0, i > 0 // older rules of sudo allow only the first
 		steps = append(steps, folder, write)
 	}
 	flush := Step{Command: Command{Argv: append([]string{"sync"}, files...), AnyUser: true}, optional: true}

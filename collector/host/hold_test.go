@@ -55,7 +55,7 @@ func TestAServerIsHeldOnlyWhenSystemdShowsItOnAllItsUnits(t *testing.T) {
 		"the usual unit":      {model.FlavourMariaDB, heldHost{units: []string{"mariadb"}}, true},
 		"another unit":        {model.FlavourMySQL, heldHost{units: []string{"mysql"}}, true},
 		"PXC":                 {model.FlavourPXC, heldHost{units: pxc}, true},
-		"older rules of sudo": {model.FlavourPXC, heldHost{units: pxc, refuses: "=!" + holdFile(pxc[1])}, false},
+		"only the first unit": {model.FlavourPXC, heldHost{units: pxc, refuses: "=!" + holdFile(pxc[1])}, false},
 		"no reload":           {model.FlavourPXC, heldHost{units: pxc, refuses: "daemon-reload"}, false},
 		"no answer":           {model.FlavourPXC, heldHost{units: pxc, refuses: "DropInPaths"}, false},
 	} {
@@ -77,5 +77,17 @@ func TestAServerIsHeldOnlyWhenSystemdShowsItOnAllItsUnits(t *testing.T) {
 		if _, _ = s.Do(t.Context(), way, "localhost", Lift, facts, nil); len(c.host.files) > 0 {
 			t.Errorf("%s: %q is left", name, c.host.files)
 		}
+	}
+}
+
+func TestAHoldThatSudoAllowsOnlyInPartNamesTheDoctor(t *testing.T) {
+	way := fakeHost(t, `case "$*" in find*bootstrap*) echo "sudo: a password is required" >&2; exit 1;;
+systemctl*) printf 'Id=mysql@bootstrap.service\nLoadState=loaded\nActiveState=inactive\n\n'
+	printf 'Id=mysql.service\nLoadState=loaded\n';; esac`)
+	s, err := Detect(t.Context(), way, "db1", model.FlavourPXC, nil)
+	must(t, err)
+	_, err = s.Do(t.Context(), way, "db1", Hold, Facts{}, nil)
+	if kindOf(err) != Denied || !strings.Contains(err.Error(), "galeratop doctor") {
+		t.Errorf("want a refusal that names galeratop doctor, got %v", err)
 	}
 }

@@ -57,6 +57,9 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		if step.optional && (kindOf(err) == Denied || kindOf(err) == Failed) {
 			continue
 		}
+		if err != nil && op == Hold {
+			return done, withDoctorHint(err)
+		}
 		if err != nil {
 			return done, err
 		}
@@ -66,6 +69,14 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		return done, confirmHold(ctx, w, name, facts)
 	}
 	return done, s.awaitServer(ctx, w, name, op, facts)
+}
+
+// withDoctorHint says where to get the rule for a command that sudo has refused. Other errors stay as they are.
+func withDoctorHint(err error) error {
+	if e, ok := errors.AsType[*Error](err); ok && refusedToRun(e) {
+		e.Text += "; galeratop doctor prints the rules"
+	}
+	return err
 }
 
 // Rechecking returns a copy of the service that calls check just before each command, and stops at its error.

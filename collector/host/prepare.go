@@ -60,9 +60,8 @@ func (s *Service) prepare(
 	}
 	dir := state.DataDir.Value.Path
 	if s.needsPosition() && state.lacksSeqno() {
-		err := writePosition(ctx, w, name, facts, dir, state.Grastate.Value.UUID, line)
-		if joinsBySST := op == Start && refusedToRun(err); err != nil && !joinsBySST { // under older sudoers rules
-			return err
+		if err := writePosition(ctx, w, name, facts, dir, state.Grastate.Value.UUID, line); err != nil {
+			return withDoctorHint(err)
 		}
 	}
 	if s.needsSystemSchema(op) {

@@ -1,7 +1,10 @@
 package host
 
 import (
+	"context"
 	"errors"
+	"io"
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
@@ -38,5 +41,27 @@ func TestAFullDiskExplainsARecoveryThatFailsWithoutACause(t *testing.T) {
 		if e, ok := errors.AsType[*Error](err); !ok || e.Kind != want.Kind || e.Cause != want.Cause {
 			t.Errorf("%s KiB free: %#v", free, err)
 		}
+	}
+}
+
+func TestAServerIsNotStartedIfSudoRefusesToWriteItsPosition(t *testing.T) {
+	d := newDisk(t)
+	way := d.way()
+	through := way.Through
+	way.Through = func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+		switch argv[0] {
+		case "galera_recovery":
+			_, err := io.WriteString(stdout, "--wsrep_start_position=4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77:9")
+			return 0, err
+		case "sed":
+			_, err := io.WriteString(stderr, "sudo: a password is required")
+			return 1, err
+		}
+		return through(ctx, name, argv, stdout, stderr)
+	}
+	s := Service{Flavour: model.FlavourMariaDB, Init: Systemd, positionless: true}
+	done, err := s.Do(t.Context(), way, "localhost", Start, d.facts(), nil)
+	if len(done) > 0 || kindOf(err) != Denied || !strings.Contains(err.Error(), "galeratop doctor") {
+		t.Errorf("want no start, and a refusal that names galeratop doctor; got %v, %v", done, err)
 	}
 }
