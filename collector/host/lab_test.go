@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -99,39 +100,35 @@ func factsOf(n *cluster.Node) Facts {
 	return Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile}
 }
 
-// inspectNode retries until the process state is known, since other tests start and stop servers on this host.
-func inspectNode(t *testing.T, way Transport, n *cluster.Node) *State {
+// hideOtherServers gives labHost a ps that lists no server but those of the cluster. While another test's server is
+// installed or receives an SST, nothing shows which data it uses, and a bootstrap or a recovery is rightly refused.
+func hideOtherServers(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
-	for range 30 {
-		s, err := Inspect(t.Context(), way, ip(n), factsOf(n))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if s.Server.Known() {
-			return s
-		}
-		t.Logf("%s: %s", n.Name, s.Server.Unknown)
-	}
-	t.Fatalf("whether %s runs stays unknown", n.Name)
-	return nil
+	ps, err := exec.LookPath("ps")
+	must(t, err)
+	script := "#!/bin/sh\n" + ps + ` "$@" | awk '$3 !~ /^(mariadbd|mysqld)/ || index($0, "` + c.Dir + `/")'`
+	must(t, os.Mkdir(c.Dir+"/path", 0o700))
+	must(t, os.WriteFile(c.Dir+"/path/ps", []byte(script), 0o700)) //nolint:gosec // a program
 }
 
-// recoverNode waits likewise: while another test's server is being installed, nothing shows which data that one uses.
-func recoverNode(t *testing.T, way Transport, n *cluster.Node, line func(string)) (p Position, err error) {
+// labHost is this machine, as if the cluster had it to itself.
+func labHost(c *cluster.Cluster) Transport {
+	return Transport{Prefix: []string{"env", "PATH=" + c.Dir + "/path:" + os.Getenv("PATH")}}
+}
+
+func inspectNode(t *testing.T, way Transport, n *cluster.Node) *State {
 	t.Helper()
-	for range 30 {
-		p, err = Recover(t.Context(), way, ip(n), factsOf(n), line)
-		if !refusedFor(err, "server-unknown") {
-			break
-		}
-		time.Sleep(time.Second)
+	s, err := Inspect(t.Context(), way, ip(n), factsOf(n))
+	if err != nil || !s.Server.Known() {
+		t.Fatalf("want to know whether %s runs, got %q, %v", n.Name, s.Server.Unknown, err)
 	}
-	return p, err
+	return s
 }
 
 func TestHostsOfARealCluster(t *testing.T) {
 	c := cluster.Start(t, 3)
 	service := serveLab(t, c)
+	hideOtherServers(t, c)
 	for _, part := range []struct {
 		name string
 		run  func(*testing.T, *cluster.Cluster, *Service)
@@ -150,7 +147,7 @@ func TestHostsOfARealCluster(t *testing.T) {
 }
 
 func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
-	n := c.Node(1)
+	n, local := c.Node(1), labHost(c)
 	s := inspectNode(t, local, n)
 	if !s.Server.Value.Running || s.Server.Value.PID != strconv.Itoa(n.PID()) {
 		t.Errorf("%+v, want process %d", s.Server, n.PID())
@@ -183,7 +180,7 @@ func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
 }
 
 func hostStopped(t *testing.T, c *cluster.Cluster, service *Service) {
-	n := c.Node(3)
+	n, local := c.Node(3), labHost(c)
 	var said []string
 	done, err := service.Do(t.Context(), local, ip(n), Stop, factsOf(n), func(l string) { said = append(said, l) })
 	if err != nil || len(done) != 1 || !slices.Equal(said, []string{"stop db3"}) {
@@ -198,14 +195,14 @@ func hostStopped(t *testing.T, c *cluster.Cluster, service *Service) {
 		s.Grastate.Value.SafeToBootstrap != g.SafeToBootstrap || g.Seqno < 0 || s.Gvwstate.Value != nil || !s.Gvwstate.Known() || len(s.Leftovers.Value) > 0 {
 		t.Errorf("%+v %+v %+v, want %+v", s.Server, s.Grastate, s.Gvwstate, g)
 	}
-	p, err := recoverNode(t, local, n, nil)
+	p, err := Recover(t.Context(), local, ip(n), factsOf(n), nil)
 	if err != nil || p.String() != g.String() {
 		t.Errorf("recovered %v, %v; want %v", p, err, g.Position)
 	}
 }
 
 func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
-	n := c.Node(2)
+	n, local := c.Node(2), labHost(c)
 	if err := c.Node(1).Exec(t.Context(), "CREATE DATABASE crashed", "CREATE TABLE crashed.t (i INT PRIMARY KEY)", "INSERT INTO crashed.t VALUES (1)"); err != nil {
 		t.Fatal(err)
 	}
@@ -215,7 +212,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 	for i, word := range way.Prefix {
 		way.Prefix[i] = strings.ReplaceAll(word, "{host}", loopback)
 	}
-	way.Prefix = append(way.Prefix, "env", "GALERATOP_NODE={host}")
+	way.Prefix = append(way.Prefix, "env", quote(local.Prefix[1]), "GALERATOP_NODE={host}")
 	s := inspectNode(t, way, n)
 	g, err := n.Grastate()
 	if err != nil {
@@ -228,7 +225,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 		t.Errorf("%+v", s.Gvwstate)
 	}
 	var said []string
-	p, err := recoverNode(t, way, n, func(l string) { said = append(said, l) })
+	p, err := Recover(t.Context(), way, ip(n), factsOf(n), func(l string) { said = append(said, l) })
 	if err != nil || len(said) == 0 {
 		t.Fatalf("%v %q", err, said)
 	}
@@ -246,7 +243,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 }
 
 func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
-	n := c.Node(3)
+	n, local := c.Node(3), labHost(c)
 	if err := n.Reinstall(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -254,7 +251,7 @@ func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
 	if s.Server.Value.Running || !s.Grastate.Known() || s.Grastate.Value != nil || !s.Gvwstate.Known() || s.Gvwstate.Value != nil {
 		t.Errorf("%+v %+v", s.Grastate, s.Gvwstate)
 	}
-	p, err := recoverNode(t, local, n, nil)
+	p, err := Recover(t.Context(), local, ip(n), factsOf(n), nil)
 	if err != nil || p.HasHistory() || p.Exact() {
 		t.Errorf("%v %v", p, err)
 	}
@@ -265,6 +262,7 @@ func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
 }
 
 func hostArbitrator(t *testing.T, c *cluster.Cluster, _ *Service) {
+	local := labHost(c)
 	g, err := c.Garbd(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -285,6 +283,7 @@ func hostArbitrator(t *testing.T, c *cluster.Cluster, _ *Service) {
 }
 
 func hostBootstrap(t *testing.T, c *cluster.Cluster, service *Service) {
+	local := labHost(c)
 	for _, n := range []*cluster.Node{c.Node(2), c.Node(1)} {
 		if _, err := service.Do(t.Context(), local, ip(n), Stop, factsOf(n), nil); err != nil {
 			t.Fatal(err)
