@@ -12,8 +12,8 @@ import (
 // outputLimit is how many bytes are kept of each output stream.
 const outputLimit = 1 << 20
 
-// lineLimit is the maximum length of a displayed line, in characters.
-const lineLimit = 400
+// LineLimit is the maximum length of a displayed line, in characters.
+const LineLimit = 400
 
 // captures holds a command's stdout and stderr. They share a lock because they are written concurrently and feed one
 // callback.
@@ -81,7 +81,7 @@ func (c *capture) keep(p []byte) {
 	c.rest = append(c.rest, p...)
 	for {
 		end := bytes.IndexByte(c.rest, '\n')
-		if end < 0 && len(c.rest) > 4*lineLimit {
+		if end < 0 && len(c.rest) > 4*LineLimit {
 			end = len(c.rest) - 1
 		}
 		if end < 0 {
@@ -97,6 +97,6 @@ func (c *capture) emit(line []byte) {
 		return
 	}
 	if text := strings.TrimRight(string(line), "\r\n"); text != "" {
-		c.both.watch(model.Printable(text, lineLimit))
+		c.both.watch(model.Printable(text, LineLimit))
 	}
 }

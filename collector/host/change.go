@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host/container"
-	"github.com/galeratop/galeratop/model"
 )
 
 // Change is a command that modifies named files of a stopped server, or copies its data.
@@ -39,8 +39,6 @@ type Change struct {
 }
 
 const changeTimeout = 30 * time.Second
-
-const grastateFile = "grastate.dat"
 
 // MarkSafe sets safe_to_bootstrap to 1. This is atomic: sed writes a new file with the same owner, mode and SELinux
 // label, then renames it.
@@ -83,29 +81,6 @@ func (d *Data) RemoveEngineFiles() Change {
 
 var engineFiles = []string{"ibdata1", "ib_logfile0", "ib_logfile1", "undo001", "undo002", "undo003", "aria_log_control"}
 
-const (
-	cacheFile = "galera.cache"
-	viewFile  = "gvwstate.dat"
-)
-
-// Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
-// that the next transfer removes itself, and a saved view that would make the node Primary on its own.
-func (s *State) Clearable() []string {
-	out := clearable(s.Leftovers.Value)
-	if s.flavour == model.FlavourPXC { // without this marker, its unit cannot start on what an SST has left
-		out = slices.DeleteFunc(out, func(name string) bool { return name == transferMark })
-	}
-	if s.RestoresPrimary() {
-		out = append(out, viewFile)
-	}
-	return out
-}
-
-// clearable filters names against the only files that may ever be cleared.
-func clearable(names []string) []string {
-	return slices.DeleteFunc(append(slices.Clone(leftovers), viewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
-}
-
 // Clear removes files that block the next start.
 func (d *Data) Clear(names []string) Change {
 	c := Change{dir: d.Dir, limit: changeTimeout, files: clearable(names)}
@@ -128,7 +103,7 @@ func (c *Change) Line() string { return Line(c.Argv) }
 // planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error
 // without Begun, nothing has changed.
 func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Facts, line func(string)) error {
-	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+	r := newTarget(ctx, w.Visiting(), name, facts)
 	stopped, err := c.checkStopped(r)
 	if err != nil {
 		return err
@@ -145,7 +120,7 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 		return err
 	}
 	if c.copies {
-		r.stopped, r.volume = stopped, c.volume
+		r.UseHelper(stopped, c.volume)
 		return c.finishCopy(r)
 	}
 	if c.marks {
@@ -163,8 +138,8 @@ func (c *Change) command(facts Facts) Command {
 }
 
 // verifyMark fails if Galera still reads a 0, from a line that was edited by hand and that the pattern missed.
-func (c *Change) verifyMark(r *reader) error {
-	g := readFile(r, c.dir, grastateFile, c.files, ParseGrastate)
+func (c *Change) verifyMark(r *target) error {
+	g := r.Grastate(c.dir)
 	if !g.Known() || g.Value.SafeToBootstrap {
 		return nil
 	}
@@ -174,13 +149,8 @@ func (c *Change) verifyMark(r *reader) error {
 	}
 }
 
-// refuse returns the error of a failed safety check.
-func (r *reader) refuse(code, why string) error {
-	return &Error{Host: r.host, Kind: BadName, Code: code, Text: why}
-}
-
 // checkStopped is checkSafe, and returns the stopped container that the change is for; nil on a host.
-func (c *Change) checkStopped(r *reader) (*container.Container, error) {
+func (c *Change) checkStopped(r *target) (*container.Container, error) {
 	if err := c.checkSafe(r); err != nil {
 		return nil, err
 	}
@@ -192,15 +162,15 @@ func (c *Change) checkStopped(r *reader) (*container.Container, error) {
 }
 
 // checkSafe fails if the change must not be made, or if that cannot be checked.
-func (c *Change) checkSafe(r *reader) error {
+func (c *Change) checkSafe(r *target) error {
 	if why := unsafeDir(c.dir); why != "" {
 		return r.refuse("unsafe-dir", why)
 	}
-	dir := r.dataDir(r.options())
+	dir := r.FindDataDir()
 	if !dir.Known() {
 		return r.refuse("data-unknown", dir.Unknown)
 	}
-	resolved, err := r.run("readlink", "-f", dir.Value.Path)
+	resolved, err := r.read("readlink", "-f", dir.Value.Path)
 	if err != nil {
 		return err
 	}
@@ -228,7 +198,7 @@ func (c *Change) checkSafe(r *reader) error {
 }
 
 // checkFiles fails if a file is missing or must not be changed.
-func (c *Change) checkFiles(r *reader) error {
+func (c *Change) checkFiles(r *target) error {
 	names, err := r.listDir(c.dir)
 	if err != nil {
 		return err
@@ -247,7 +217,7 @@ func (c *Change) checkFiles(r *reader) error {
 		if file == pxcTransferDir {
 			continue // rm -r follows no link
 		}
-		kind, err := r.run("stat", "-c", "%F", path.Join(c.dir, file))
+		kind, err := r.read("stat", "-c", "%F", path.Join(c.dir, file))
 		if err != nil {
 			return err
 		}
@@ -272,14 +242,8 @@ func (c *Change) removesNothing(names []string) bool {
 	})
 }
 
-// These files identify a data directory. A server killed early in an SST has only the provider's.
-var (
-	databaseMarks = []string{"ibdata1", "mysql", "aria_log_control", "mysql.ibd"}
-	dataMarks     = append(slices.Clone(databaseMarks), grastateFile, cacheFile)
-)
-
 // checkTarget fails if the path to create already exists.
-func (c *Change) checkTarget(r *reader) error {
+func (c *Change) checkTarget(r *target) error {
 	if c.creates == "" {
 		return nil
 	}
@@ -290,7 +254,33 @@ func (c *Change) checkTarget(r *reader) error {
 	return err
 }
 
-func (r *reader) listDir(dir string) ([]string, error) {
-	text, err := r.run("ls", "-1A", dir)
-	return strings.Split(text, "\n"), err
+// RemoveViewAndCache removes the saved view and the gcache before an SST. The view could make the node Primary on its
+// own. The gcache survives an SST of the same history, so a node that was ahead would keep its diverged write-sets and
+// either fail to join or pass them on by IST. cache comes from CachePath; the change is empty if it is unknown.
+func (d *Data) RemoveViewAndCache(cache Part[string]) Change {
+	if !cache.Known() {
+		return Change{}
+	}
+	return Change{
+		Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), cache.Value},
+		dir:  d.Dir, cache: cache.Value, limit: changeTimeout, followsLinks: path.Dir(cache.Value) != d.Dir,
+	}
+}
+
+// cacheHeader matches the start of a gcache file.
+var cacheHeader = regexp.MustCompile(`^Version: \d+\nGID: `)
+
+// checkCache fails if gcache.name points to some other file, as it may after a slip in an option file.
+func (c *Change) checkCache(r *target) error {
+	if c.cache == "" || path.Base(c.cache) == cacheFile {
+		return nil
+	}
+	header, err := r.exec(readingAs(r.facts.account(), "head", "-c", "32", c.cache))
+	switch {
+	case err != nil && !r.absent(c.cache):
+		return err
+	case err == nil && !cacheHeader.MatchString(header):
+		return r.refuse("not-a-gcache", c.cache+" does not look like a gcache: check gcache.name")
+	}
+	return nil
 }

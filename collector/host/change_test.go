@@ -25,6 +25,8 @@ type disk struct {
 	processes string
 	datadir   string // as option files have it; dir if ""
 	options   string // more lines of them
+	copyDir   string
+	mounted   bool // the directory is a mount point
 	ran       []string
 }
 
@@ -75,6 +77,11 @@ func (d *disk) way() Transport {
 			return 0, nil
 		case "systemctl":
 			return 1, nil
+		case "df":
+			if d.mounted && argv[2] == d.dir {
+				_, _ = io.WriteString(stdout, "/dev/sdb 1000000 1 999999 1% "+d.dir)
+				return 0, nil
+			}
 		}
 		cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 		cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "LC_ALL=C"), stdout, stderr
@@ -87,7 +94,7 @@ func (d *disk) way() Transport {
 }
 
 func (d *disk) facts() Facts {
-	f := Facts{Flavour: model.FlavourMariaDB}
+	f := Facts{Flavour: model.FlavourMariaDB, CopyDir: d.copyDir}
 	if d.datadir == "" {
 		f.DataDir = d.dir
 	}
@@ -179,7 +186,7 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 	if err := os.Remove(filepath.Join(data.CopyPath("now"), "ibdata1")); err != nil {
 		t.Fatal(err)
 	}
-	r := &reader{ctx: t.Context(), transport: d.way(), host: "localhost"}
+	r := newTarget(t.Context(), d.way(), "localhost", Facts{})
 	if err := copied.finishCopy(r); !refusedFor(err, "copy-incomplete") {
 		t.Error(err)
 	}
@@ -216,7 +223,6 @@ func TestOnlyKnownLeftoversAreRemoved(t *testing.T) {
 }
 
 func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
-	shorten(t, &retryPause, 0)
 	mark := func(d *disk) Change { data := Data{Dir: d.dir}; return data.MarkSafe() }
 	for name, c := range map[string]struct {
 		spoil  func(d *disk)
@@ -268,13 +274,6 @@ func refusedFor(err error, want string) bool {
 	return ok && e.Code == code && strings.Contains(e.Text, fact)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func FuzzChangesStayInTheirDirectory(f *testing.F) {
 	for _, dir := range []string{"/var/lib/mysql", "/", "/var/lib/..", "/a/$(b)", "/a/b c", "//x//y", "/a/b\n/c", "/data/-x", "/data/.x/y"} {
 		f.Add(dir)
@@ -284,7 +283,7 @@ func FuzzChangesStayInTheirDirectory(f *testing.F) {
 			return
 		}
 		d := Data{Dir: dir}
-		for _, c := range []Change{d.MarkSafe(), d.MoveStateAside("s"), d.RemoveViewAndCache((&State{Data: known(d)}).CachePath("")), d.Clear(leftovers)} {
+		for _, c := range []Change{d.MarkSafe(), d.MoveStateAside("s"), d.RemoveViewAndCache((&State{Data: Part[Data]{Value: d}}).CachePath("")), d.Clear((&State{flavour: model.FlavourPXC}).possibleLeftovers())} {
 			for _, word := range c.Argv[1:] {
 				if strings.HasPrefix(word, "/") && !strings.HasPrefix(word, dir+"/") || quote(word) != word && !strings.HasPrefix(word, "s/^safe") {
 					t.Errorf("%q in %q", word, c.Argv)

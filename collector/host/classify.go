@@ -67,7 +67,7 @@ func (f *failure) explain() error {
 	case exit:
 		f.classify(e, code)
 	default:
-		e.Kind, e.Text = Failed, model.Printable(f.err.Error(), lineLimit)
+		e.Kind, e.Text = Failed, model.Printable(f.err.Error(), LineLimit)
 	}
 	return e
 }
@@ -140,7 +140,7 @@ func lastLine(out *Output) string {
 		lines := strings.Split(string(text), "\n")
 		for _, line := range slices.Backward(lines) {
 			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, kubectlsExit) {
-				return model.Printable(line, lineLimit)
+				return model.Printable(line, LineLimit)
 			}
 		}
 	}

@@ -51,6 +51,12 @@ func (w Transport) InContainer() bool {
 	return len(target) > 0
 }
 
+// ViaKubernetes reports whether commands pass through kubectl exec or oc exec.
+func (w Transport) ViaKubernetes() bool {
+	runtime, _ := w.container()
+	return runtime.last("kubectl", "oc") >= 0
+}
+
 // NamesContainers reports whether {host} stands for the name of a container or pod, which no name server need know.
 func (w Transport) NamesContainers() bool {
 	_, target := w.container()
@@ -130,27 +136,30 @@ func withStamps(plain, stamped []byte) (lines []stampedLine) {
 	return lines
 }
 
-// containerLog returns the tail of the container's output, or nil if unavailable.
-func (r *reader) containerLog(options ...string) *History {
-	if !r.transport.InContainer() {
-		return nil
-	}
-	for lines := tailLines; lines > 100; lines /= 4 {
-		out, err := r.transport.containerEnd(r.ctx, r.host, lines, options...)
-		if err != nil {
-			return nil
-		}
-		if out.Truncated {
-			continue // the newest lines are missing
-		}
-		h := &History{Text: string(out.Stdout) + string(out.Stderr), Zone: time.UTC} // the default in common images
-		h.Truncated = strings.Count(h.Text, "\n") >= lines
-		if zone, err := r.run("date", "+%z"); err == nil {
-			if told, err := historyOf("", zone); err == nil {
-				h.Zone = told.Zone
+// containerTail asks the runtime. That parts the container's two streams; its time stamps put them in order again.
+func (w Transport) containerTail(name string) func(context.Context, int) (*Output, error) {
+	return func(ctx context.Context, lines int) (*Output, error) {
+		if e := w.engine(name); e != nil && path.Base(e.program[0]) == "podman" { // it stamps each part of a line
+			out, err := w.containerEnd(ctx, name, lines)
+			if err == nil {
+				out.Stdout = append(out.Stdout, out.Stderr...)
 			}
+			return out, err
 		}
-		return h
+		out, err := w.containerLogs(ctx, name, []string{"--timestamps", "--tail=" + strconv.Itoa(lines)})
+		if err != nil {
+			return nil, err
+		}
+		all := slices.AppendSeq(slices.Collect(strings.Lines(string(out.Stdout))), strings.Lines(string(out.Stderr)))
+		all = slices.DeleteFunc(all, func(line string) bool { return runtimeStamp(line).IsZero() }) // the runtime's own remarks
+		slices.SortStableFunc(all, func(a, b string) int { return runtimeStamp(a).Compare(runtimeStamp(b)) })
+		out.Stdout = []byte(strings.Join(all, ""))
+		return out, nil
 	}
-	return nil
+}
+
+func runtimeStamp(line string) time.Time {
+	word, _, _ := strings.Cut(line, " ")
+	at, _ := time.Parse(time.RFC3339Nano, word)
+	return at
 }

@@ -47,9 +47,8 @@ func (s *Service) runtimeSteps(op Operation) []Step {
 	}
 	var steps []Step
 	for _, verb := range verbs {
-		c := op.command(append(s.engine.argv(verb...), s.engine.name))
-		c.runtime = true
-		steps = append(steps, Step{Command: c, Local: s.engine.at == "", way: &s.engine.way})
+		way, c, local := s.engine.Route(op.command(verb))
+		steps = append(steps, Step{Command: c, Local: local, way: way})
 	}
 	return steps
 }
@@ -63,13 +62,13 @@ rm -f "$f"; set -C; umask 022
 printf 'my_uuid: %s\n#vwbeg\nview_id: 3 %s 1\nbootstrap: 0\nmember: %s 0\n#vwend\n' "$2" "$2" "$2" >"$f" || exit
 n=0; while [ $n -lt 60 ] && unused "$@"; do sleep 1; n=$((n + 1)); done`
 
-func (r *reader) writeView(dir string) error {
+func (r *target) writeView(dir string) error {
 	c, err := (&Change{dir: dir}).checkStopped(r)
 	if c == nil {
 		return cmp.Or(err, r.refuse("no-container", "its container has been replaced"))
 	}
-	options, _, _ := r.printOptions()
-	provider := model.ProviderOptions(ParseFileOptions(options)["wsrep_provider_options"])
+	options := ReadFileOptions(r.ctx, r.transport, r.host, r.facts).Value.Values
+	provider := model.ProviderOptions(options["wsrep_provider_options"])
 	if on, set := model.ParseBool(provider["pc.recovery"]); set && !on {
 		return r.refuse("no-pc-recovery",
 			"pc.recovery is off, so its container cannot be bootstrapped: turn it on, or set bootstrap in config.toml")
@@ -77,13 +76,12 @@ func (r *reader) writeView(dir string) error {
 	var id [16]byte
 	_, _ = rand.Read(id[:])
 	member := fmt.Sprintf("%x-%x-%x-0000-%x", id[:4], id[4:6], id[6:8], id[10:]) // the fourth part counts restarts
-	e := r.transport.engine(r.host)
-	argv := append(e.helper(c, "--detach"), "sh", "-c", viewScript, "sh", dir, member)
-	if _, err := e.way.Run(r.ctx, e.at, Command{Argv: argv, Timeout: changeTimeout, runtime: true}); err != nil {
+	write := Command{Argv: []string{"sh", "-c", viewScript, "sh", dir, member}, Timeout: changeTimeout}
+	if err := r.transport.engine(r.host).Detach(r.ctx, c, write); err != nil {
 		return err
 	}
 	for end := time.Now().Add(DefaultTimeout); time.Now().Before(end); r.pause() {
-		if _, err = r.run("grep", "-q", member, path.Join(dir, viewFile)); kindOf(err) != Failed {
+		if _, err = r.read("grep", "-q", member, path.Join(dir, viewFile)); kindOf(err) != Failed {
 			break
 		}
 	}
@@ -96,21 +94,12 @@ func (s *Service) awaitServer(ctx context.Context, w Transport, name string, op 
 	if s.engine == nil || !starts {
 		return nil
 	}
-	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
-	port := model.ParseNum(r.options().Value.Values["port"]).Or(3306)
+	port := model.ParseNum(ReadFileOptions(ctx, w.Visiting(), name, facts).Value.Values["port"]).Or(3306)
 	const script = `until grep -qsE ":$1 0+:0000 0A" /proc/net/tcp /proc/net/tcp6; do sleep 1; done`
-	w.exact = true
-	_, err := w.Run(ctx, name, Command{Argv: []string{"sh", "-c", script, "sh", fmt.Sprintf("%04X", port)}, Timeout: timeouts[op]})
+	wait := Command{Argv: []string{"sh", "-c", script, "sh", fmt.Sprintf("%04X", port)}, Timeout: timeouts[op]}
+	_, err := w.WithoutHelper().Run(ctx, name, wait)
 	if err == nil || ctx.Err() != nil || IsUnreachable(err) {
 		return err
 	}
 	return &Error{Host: name, Kind: Failed, Command: "the server", Exit: 1, Begun: true, Text: "its container ended before it was ready"}
-}
-
-// copyVolume returns the name of the volume that a copy goes to if its place would be lost with the helper, or "".
-func (d *Data) copyVolume(stamp string) string {
-	if d.Container == "" {
-		return ""
-	}
-	return d.Container + ".galeratop-" + stamp
 }

@@ -13,31 +13,7 @@ import (
 
 // container returns the node's container if docker or podman runs the server as its command, and else nil.
 func (r *reader) container() (*container.Container, error) {
-	e, v := r.transport.engine(r.host), cmp.Or(r.transport.visit, &visit{})
-	if e == nil {
-		return nil, nil //nolint:nilnil // as on any host
-	}
-	v.mutex.Lock()
-	defer v.mutex.Unlock()
-	c, err := v.look(r.ctx, e)
-	if err != nil || c.IsHost() {
-		return nil, err
-	}
-	return c, nil
-}
-
-// stoppedContainer is container, but fails unless that is stopped and a helper can stand in for it.
-func (r *reader) stoppedContainer() (*container.Container, error) {
-	c, err := r.container()
-	switch {
-	case c == nil:
-		return nil, err
-	case c.Status != container.Stopped:
-		return nil, r.refuse("server-running", "its container is "+string(c.Status))
-	case noHelper(c) != "":
-		return nil, r.refuse("no-helper", "its container cannot be read: "+noHelper(c))
-	}
-	return c, nil
+	return r.transport.ServerContainer(r.ctx, r.host)
 }
 
 // containerServer returns the server of a container. Its process is not always there to see: the entrypoint may be at work

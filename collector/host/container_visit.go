@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -47,6 +48,20 @@ func (w Transport) engine(name string) *engine {
 }
 
 func (e *engine) argv(words ...string) []string { return slices.Concat(e.program, words) }
+
+// Route returns how c.Argv, a verb of the runtime with its options, is run on the container. local says that the
+// runtime is on this host.
+func (e *engine) Route(c Command) (way *Transport, _ Command, local bool) {
+	c.Argv, c.runtime = append(e.argv(c.Argv...), e.name), true
+	return &e.way, c, e.at == ""
+}
+
+// Detach starts a command in a helper for a stopped container, and does not wait for its end.
+func (e *engine) Detach(ctx context.Context, c *container.Container, command Command) error {
+	command.Argv, command.runtime = append(e.helper(c, "--detach"), command.Argv...), true
+	_, err := e.way.Run(ctx, e.at, command)
+	return err
+}
 
 func (e *engine) run(ctx context.Context, words ...string) ([]byte, error) {
 	out, err := e.way.Run(ctx, e.at, Command{Argv: e.argv(words...), OnlyReads: true, runtime: true})
@@ -114,6 +129,12 @@ func (e *engine) helper(c *container.Container, options ...string) []string {
 	return slices.Concat(argv, options, []string{"--entrypoint=env", c.Image})
 }
 
+// WithoutHelper returns a transport on which a command fails if its container is stopped.
+func (w Transport) WithoutHelper() Transport {
+	w.exact = true
+	return w
+}
+
 // hostNetwork is for a helper that only reads, and needs the addresses and ports that its container would have.
 const hostNetwork = "--network=host"
 
@@ -179,6 +200,22 @@ func (w Transport) Visiting() Transport {
 		w.visit = &visit{}
 	}
 	return w
+}
+
+// ServerContainer returns a node's container if docker or podman runs the server as its command, and else nil. While
+// Visiting, the runtime is asked once for each shell.
+func (w Transport) ServerContainer(ctx context.Context, name string) (*container.Container, error) {
+	e, v := w.engine(name), cmp.Or(w.visit, &visit{})
+	if e == nil {
+		return nil, nil //nolint:nilnil // as on any host
+	}
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	c, err := v.look(ctx, e)
+	if err != nil || c.IsHost() {
+		return nil, err
+	}
+	return c, nil
 }
 
 // look returns the container, which it inspects once for each shell. The caller holds the mutex.

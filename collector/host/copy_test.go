@@ -136,14 +136,6 @@ func TestTablesThatGaleraDoesNotReplicateAreFound(t *testing.T) {
 	}
 }
 
-func TestADataDirectoryMayBeDirectlyBelowTheRoot(t *testing.T) {
-	for dir, safe := range map[string]bool{"/data": true, "/srv": true, "/": false, "/var": false, "/etc": false} {
-		if why := unsafeDir(dir); (why == "") != safe {
-			t.Errorf("%s: %q", dir, why)
-		}
-	}
-}
-
 func TestACopyGoesToTheDirectoryThatIsNamed(t *testing.T) {
 	d := newListedDisk(t)
 	spare, inside := filepath.Dir(d.put("../spare/other", "o")), filepath.Dir(d.put("app/t.ibd", "t"))
@@ -163,8 +155,8 @@ func TestACopyGoesToTheDirectoryThatIsNamed(t *testing.T) {
 
 func TestACopyInAnotherDirectoryIsListedUntilItIsRemoved(t *testing.T) {
 	d := newListedDisk(t)
+	d.copyDir = filepath.Dir(d.put("../spare/other", "o"))
 	data := d.look().Data.Value
-	data.copyDir = filepath.Dir(d.put("../spare/other", "o"))
 	if err := d.apply(data.Copy(aStamp)); err != nil {
 		t.Fatal(err)
 	}

@@ -39,7 +39,8 @@ type Data struct {
 	Reusable string `json:"-"`
 	// Unreplicated lists the tables with rows whose engine Galera does not replicate, if its files can be listed.
 	Unreplicated []string `json:"-"`
-	move         movePlan
+	// move is zero if the data can only be copied.
+	move movePlan `json:"-"`
 
 	stopped bool   // the server, at the last inspection
 	copyDir string // without symbolic links; "" for the parent directory

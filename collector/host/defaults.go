@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 )
 
@@ -31,11 +30,8 @@ const builtInTTL = 20 * time.Second
 
 // builtInDataDir returns the data directory of a server whose options name none.
 func (r *reader) builtInDataDir() Part[DataDir] {
-	last := new(atomic.Pointer[builtIn])
-	if r.transport.pool != nil {
-		last = &r.transport.pool.of(r.host).builtIn
-	}
-	told := last.Load()
+	last := r.transport.Memo(r.host)
+	told, _ := last.Load().(*builtIn)
 	if told == nil || told.dir == "" || time.Since(told.at) > builtInTTL {
 		told = &builtIn{r.askDataDir(), time.Now()}
 		last.Store(told)

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"path"
 	"slices"
 	"strings"
 
@@ -13,15 +14,17 @@ import (
 // Detect finds the init system and unit of the server. Configured commands remain usable even if it returns an error.
 func Detect(ctx context.Context, w Transport, name string, flavour model.Flavour, own map[Operation][]string) (*Service, error) {
 	s := &Service{Flavour: flavour, Custom: own}
-	if c, err := (&reader{ctx: ctx, transport: w, host: name}).container(); err != nil {
+	if c, err := w.ServerContainer(ctx, name); err != nil {
 		return s, err
 	} else if c != nil {
 		s.Init, s.engine, s.paused = NoInit, w.engine(name), c.Status == container.Paused
 		return s, nil
 	}
-	err := s.readUnits(ctx, w, name, StartedUnit(own))
+	facts := Facts{Flavour: flavour, Unit: StartedUnit(own)}
+	u, err := NewReader(ctx, w, name, facts).UnitState(len(own[Start]) > 0)
 	if err == nil {
-		s.Init = Systemd
+		s.Init, s.Unit, s.Bootstrapped, s.Stopping = Systemd, u.Name, u.Bootstrapped, u.Stopping
+		s.scriptOnly, s.unitActive, s.state, s.loaded = u.ScriptOnly, u.Active, u.Server, u.Loaded
 		return s, nil
 	}
 	var e *Error
@@ -44,4 +47,33 @@ func Detect(ctx context.Context, w Transport, name string, flavour model.Flavour
 		}
 	}
 	return s, nil
+}
+
+// StartedUnit returns the unit that the configured start command names, or "".
+func StartedUnit(own map[Operation][]string) string {
+	words := own[Start]
+	at := slices.IndexFunc(words, func(word string) bool { return path.Base(word) == "systemctl" })
+	if at < 0 || len(words) < at+3 || !IsUnitName(words[len(words)-1]) {
+		return ""
+	}
+	return words[len(words)-1]
+}
+
+// Complete adds to an inspection what only the unit tells: a server that systemd is about to start is not a stopped one.
+// Inspect cannot do that, since it also serves the unit's own ExecStartPre.
+func (s *Service) Complete(state *State) {
+	byUnit := len(s.Custom[Start]) == 0 || StartedUnit(s.Custom) != ""
+	s.positionless = byUnit && state.Unit.Value.positionless && s.Flavour == model.FlavourMariaDB
+	s.held = state.Hold
+	if s.state.Masked() && !state.Bootstraps.Known() {
+		state.Bootstraps.Unknown = s.whyMasked()
+	}
+	if !s.state.Starting() || !state.Server.Known() {
+		return
+	}
+	server := &state.Server.Value
+	server.Starting = true
+	if !server.Running {
+		server.Running, server.Awaited, server.PID = true, true, "1 (systemd, about to start it)"
+	}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host/sudoers"
@@ -70,7 +69,7 @@ func covers(rule, command string) bool {
 func commandsOfARun(t *testing.T) []string {
 	t.Helper()
 	log := t.TempDir() + "/commands"
-	way := fakeHost(t, `case "$*" in ls*galeratop-hold*) echo "$2"; exit;; esac
+	way := fakeTarget(t, `case "$*" in ls*galeratop-hold*) echo "$2"; exit;; esac
 [ "$1" = sudo ] || exit 1 # as without D-Bus
 shift 2
 as=root
@@ -86,8 +85,10 @@ ps*) if [ -e `+log+`.run ]; then echo "7 S mariadbd"; fi; echo "1 Ss init"; echo
 "stat -c %F"*) echo regular file;;
 stat*) echo mysql:mysql 755;;
 find*-printf*) printf '1:1:%s/ibdata1\n' "$2";;
+find*"-type l -o"*) echo /var/lib/mysql/link;;
+"tail -n 80 /var/log/mysql/error.log") cat `+log+`.err;;
 du*) printf '2048\t/var/lib/mysql\n';;
-df*) printf 'x\n/dev/sda1 4096 1024 3072 25%% /\n';;
+df*) printf 'x\n/dev/sda1 4096000 1024000 3072000 25%% /\n';;
 "mariadbd --version") echo 'mariadbd  Ver 10.11.19-MariaDB for Linux';;
 "systemctl show "*Environment*) printf '`+shownByMariaDB+`';;
 "systemctl show "*DropInPaths*) printf 'LoadState=loaded\nDropInPaths=`+holdFile("mariadb")+`\n';;
@@ -141,11 +142,16 @@ esac`)
 	ReadCertificates(t.Context(), way, "db1", facts, "/etc/mysql/ssl/server-cert.pem")
 	_, _ = Presented(t.Context(), way, "db1", facts, "10.0.0.11:4567")
 	_, _, _ = ReadEvidence(t.Context(), way, "db1", facts, true)
-	present := reader{ctx: t.Context(), transport: way, host: "db1", facts: facts}
-	present.lacksInodes(facts.DataDir)
-	present.ownerCorrected(facts.DataDir, time.Unix(1, 0))
+	// An inspection looks into the cause that the log gives for a failed start.
+	for _, cause := range []string{"InnoDB: The data file './ibdata1' must be writable", "No space left on device"} {
+		const stamp = "2026-01-05 10:00:00 0 [ERROR] "
+		must(t, os.WriteFile(log+".err", []byte(stamp+cause+"\n"+stamp+"Aborting\n"), 0o600))
+		facts.LogError = "/var/log/mysql/error.log"
+		_, err := Inspect(t.Context(), way, "db1", facts)
+		must(t, err)
+	}
 	data := Data{Dir: "/var/lib/mysql"}
-	for _, c := range []Change{data.MarkSafe(), data.MoveStateAside("20261123T120000Z"), data.RemoveState(), data.RemoveViewAndCache(known("/var/lib/mysql/galera.cache")), data.RemoveEngineFiles(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
+	for _, c := range []Change{data.MarkSafe(), data.MoveStateAside("20261123T120000Z"), data.RemoveState(), data.RemoveViewAndCache(Part[string]{Value: "/var/lib/mysql/galera.cache"}), data.RemoveEngineFiles(), data.Copy("20261123T120000Z"), data.Clear([]string{"sst_in_progress", "wsrep_sst.pid"})} {
 		if err := c.Apply(t.Context(), way, "db1", facts, nil); err != nil {
 			t.Errorf("%s: %v", c.Line(), err)
 		}
@@ -155,7 +161,7 @@ esac`)
 	data.move = movePlan{renamed: []string{grastateFile, "app"}, copied: []string{".key", "mysql"}}
 	moved := data.Move("20261123T120000Z")
 	for _, c := range append(moved.beforeMove("mysql"), moved.command(facts),
-		new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql"), linkCommand(data.Dir, "mysql"),
+		new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql"),
 		readingAs("mysql", "ls", "-1A", "/var/log/mysql"), listCommand("mysql", data.Elsewhere...),
 		listCommand("mysql", copied.creates+elsewhereSuffix), reading("du", "-sk", copied.creates),
 		reading("du", "-sk", copied.creates+elsewhereSuffix), reading(AddressSearch...),

@@ -114,7 +114,7 @@ func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	for range testkit.ShortCount(12) {
 		facts := Facts{Flavour: model.FlavourMariaDB, DefaultsFile: randomFiles(t, random)}
-		effective := ReadEffective(t.Context(), local, "", facts)
+		effective := ReadEffective(t.Context(), Transport{Prefix: []string{}}, "", facts)
 		if !effective.Known() || effective.Value.Faults != nil {
 			t.Fatalf("%+v", effective)
 		}

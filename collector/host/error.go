@@ -193,3 +193,20 @@ func findSign(text string, signs []sign) (sign, bool) {
 	}
 	return sign{}, false
 }
+
+// kindOf returns the Kind of an *Error, and "" for other errors.
+func kindOf(err error) Kind {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Kind
+	}
+	return ""
+}
+
+// refusedToRun reports whether a command was not admitted, as by sudoers that name another one.
+func refusedToRun(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Kind == Denied && !e.Begun
+}
+
+// Cause classifies a server's startup error: one of the IDs in docs/reference/causes.md.
+type Cause string

@@ -12,7 +12,7 @@ import (
 
 func TestTheDocumentedSudoRulesLetTheCauseOfAnOutageBeRead(t *testing.T) {
 	log := t.TempDir() + "/commands"
-	way := fakeHost(t, `[ "$1" = sudo ] || exit 0 # it needs no rule
+	way := fakeTarget(t, `[ "$1" = sudo ] || exit 0 # it needs no rule
 shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi

@@ -17,9 +17,6 @@ type Failure struct {
 	Cause Cause  `json:"cause,omitempty"`
 }
 
-// Cause classifies a server's startup error: one of the IDs in docs/reference/causes.md.
-type Cause string
-
 // causeOf returns the cause that explains most of the errors in a text. A problem of the host also makes the data look
 // corrupt, so it comes first.
 func causeOf(text string) Cause {
@@ -95,3 +92,45 @@ const (
 	CauseCorrupt = errorlog.CauseCorrupt
 	CauseAlone   = model.CauseAlone
 )
+
+// ExplainRecovery turns the error of a server that could not recover its position into Broken or StartBlocked, if its
+// output or a full disk says which it is.
+func (r *reader) ExplainRecovery(failed *Error, out *Output) {
+	text := string(out.Stderr) + string(out.Stdout)
+	if why := corruptionError(text); why != "" {
+		failed.Kind, failed.Text = Broken, why
+	} else if f := failureIn(text); f.Text != "" {
+		failed.Kind, failed.Text, failed.Cause = StartBlocked, f.Text, f.Cause
+	}
+	blameFullDisk(r, failed)
+}
+
+// blameFullDisk names a full disk as the cause of a recovery that has failed without one. galera_recovery keeps the
+// server's words in /tmp, so they are lost if that is full.
+func blameFullDisk(r *reader, failed *Error) {
+	unexplained := failed.Kind == Failed || (failed.Kind == StartBlocked && failed.Cause == "")
+	if !unexplained && failed.Cause != model.CauseSpace {
+		return
+	}
+	for _, dir := range []string{r.dataDir(r.options()).Value.Path, "/tmp"} {
+		text, _ := r.exec(Command{Argv: []string{"df", "-Pk", dir}, OnlyReads: true, AnyUser: dir == "/tmp"})
+		if disk, err := ParseDF(text); err == nil && disk.Full() {
+			failed.Kind, failed.Cause = StartBlocked, model.CauseSpace
+			failed.Text = "the disk of " + dir + " is full (" + failed.Text + ")"
+			return
+		}
+	}
+}
+
+// corruptionError returns the line in which the server reports corrupt data, or "".
+func corruptionError(text string) string {
+	if causeOf(text) != errorlog.CauseCorrupt {
+		return ""
+	}
+	for line := range strings.Lines(text) {
+		if causeOf(line) == errorlog.CauseCorrupt && strings.Contains(line, "[ERROR]") {
+			return model.Printable(strings.TrimSpace(line), lineLimit)
+		}
+	}
+	return ""
+}

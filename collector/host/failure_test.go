@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Ends of real logs.

@@ -3,7 +3,6 @@ package host
 import (
 	"context"
 	"errors"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,7 +58,7 @@ func Follow(ctx context.Context, w Transport, name string, facts Facts) (*Follow
 	contained := kind != "file" && w.InContainer()
 	switch {
 	case contained:
-		f.Source, f.tail = "the container's output", containerTail(w, name)
+		f.Source, f.tail = "the container's output", w.containerTail(name)
 	case err != nil:
 		return nil, err
 	case kind == "journal":
@@ -94,34 +93,6 @@ func TryFollow(ctx context.Context, w Transport, name string, facts Facts) error
 		err = errors.Join(err, refusal)
 	}
 	return err
-}
-
-// containerTail asks the runtime. That parts the container's two streams; its time stamps put them in order again.
-func containerTail(w Transport, name string) func(context.Context, int) (*Output, error) {
-	return func(ctx context.Context, lines int) (*Output, error) {
-		if e := w.engine(name); e != nil && path.Base(e.program[0]) == "podman" { // it stamps each part of a line
-			out, err := w.containerEnd(ctx, name, lines)
-			if err == nil {
-				out.Stdout = append(out.Stdout, out.Stderr...)
-			}
-			return out, err
-		}
-		out, err := w.containerLogs(ctx, name, []string{"--timestamps", "--tail=" + strconv.Itoa(lines)})
-		if err != nil {
-			return nil, err
-		}
-		all := slices.AppendSeq(slices.Collect(strings.Lines(string(out.Stdout))), strings.Lines(string(out.Stderr)))
-		all = slices.DeleteFunc(all, func(line string) bool { return runtimeStamp(line).IsZero() }) // the runtime's own remarks
-		slices.SortStableFunc(all, func(a, b string) int { return runtimeStamp(a).Compare(runtimeStamp(b)) })
-		out.Stdout = []byte(strings.Join(all, ""))
-		return out, nil
-	}
-}
-
-func runtimeStamp(line string) time.Time {
-	word, _, _ := strings.Cut(line, " ")
-	at, _ := time.Parse(time.RFC3339Nano, word)
-	return at
 }
 
 // Next returns the end of the log at first, and then what has been added. After an error it can be called again.

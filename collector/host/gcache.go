@@ -3,7 +3,6 @@ package host
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -57,35 +56,4 @@ func (s *State) resolveDir(dir string) string {
 		return s.Data.Value.Dir
 	}
 	return path.Clean(dir)
-}
-
-// RemoveViewAndCache removes the saved view and the gcache before an SST. The view could make the node Primary on its
-// own. The gcache survives an SST of the same history, so a node that was ahead would keep its diverged write-sets and
-// either fail to join or pass them on by IST. cache comes from CachePath; the change is empty if it is unknown.
-func (d *Data) RemoveViewAndCache(cache Part[string]) Change {
-	if !cache.Known() {
-		return Change{}
-	}
-	return Change{
-		Argv: []string{"rm", "-f", "--", path.Join(d.Dir, viewFile), cache.Value},
-		dir:  d.Dir, cache: cache.Value, limit: changeTimeout, followsLinks: path.Dir(cache.Value) != d.Dir,
-	}
-}
-
-// cacheHeader matches the start of a gcache file.
-var cacheHeader = regexp.MustCompile(`^Version: \d+\nGID: `)
-
-// checkCache fails if gcache.name points to some other file, as it may after a slip in an option file.
-func (c *Change) checkCache(r *reader) error {
-	if c.cache == "" || path.Base(c.cache) == cacheFile {
-		return nil
-	}
-	header, err := r.asServer("head", "-c", "32", c.cache)
-	switch {
-	case err != nil && !r.absent(c.cache):
-		return err
-	case err == nil && !cacheHeader.MatchString(header):
-		return r.refuse("not-a-gcache", c.cache+" does not look like a gcache: check gcache.name")
-	}
-	return nil
 }

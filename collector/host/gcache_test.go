@@ -22,29 +22,25 @@ func TestTheGcacheIsRemovedFromItsConfiguredPath(t *testing.T) {
 		{provider + "gcache.dir=/etc", "", ""},
 		{provider + "gcache.name=/ssd/x y/z", "", ""},
 		{provider + "gcache.name=a\x1bb", "", ""},
-		{provider + "gcache.name=" + strings.Repeat("x", lineLimit+1), "", ""},
+		{provider + "gcache.name=" + strings.Repeat("x", LineLimit+1), "", ""},
 		{provider + "base_dir=/ssd/galera", "", ""},
 		{"--wsrep_data_home_dir=/ssd/galera", "", ""},
 		{"", "base_dir = /ssd/galera", ""},
 		{"", "gcache.dir = /ssd/galera; gcache.name = galera.cache", ""},
 	} {
-		s := State{DataDir: known(DataDir{Path: "/var/lib/mysql"}), Data: known(Data{Dir: "/srv/db"}), Options: known(Options{Values: ParseOptions(c.files)})}
+		var s State
+		s.DataDir.Value.Path, s.Data.Value.Dir = "/var/lib/mysql", "/srv/db"
+		s.Options.Value.Values = ParseOptions(c.files)
 		if c.want != "" {
 			c.want = "rm -f -- /srv/db/gvwstate.dat " + c.want
 		}
 		if got := s.Data.Value.RemoveViewAndCache(s.CachePath(c.reported)); got.Line() != c.want {
 			t.Errorf("%+v: %s", c, got.Line())
 		}
-		s.Options = unknown[Options]("denied")
+		s.Options = Part[Options]{Unknown: "denied"}
 		if got := s.CachePath(c.reported); got.Known() {
 			t.Errorf("%+v: guessed %s without the option files", c, got.Value)
 		}
-	}
-}
-
-func TestOnlyPathsAreKeptOfTheProviderOptions(t *testing.T) {
-	if got := ParseOptions("--wsrep_provider_options=some.key=hunter2; gcache.name = x")["wsrep_provider_options"]; got != "gcache.name=x" {
-		t.Error(got)
 	}
 }
 
@@ -54,7 +50,7 @@ func TestOnlyAGcacheIsRemovedAsOne(t *testing.T) {
 	data := Data{Dir: d.dir}
 	for name, kept := range map[string]bool{"writes": false, "missing": false, "ibdata1": true, "mysql": true} {
 		file := d.dir + "/" + name
-		if err := d.apply(data.RemoveViewAndCache(known(file))); (err != nil) != kept || exists(file) != kept {
+		if err := d.apply(data.RemoveViewAndCache(Part[string]{Value: file})); (err != nil) != kept || exists(file) != kept {
 			t.Errorf("%s: exists %t, %v", name, exists(file), err)
 		}
 	}

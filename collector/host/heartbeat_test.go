@@ -15,7 +15,7 @@ import (
 // beatEvery makes hosts give up after a second. With a longer interval, every owner seems to have vanished.
 func beatEvery(t *testing.T, interval time.Duration) {
 	t.Helper()
-	for _, program := range []string{"bash", lockProgram} {
+	for _, program := range []string{"bash", "flock"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skip(err)
 		}
@@ -23,6 +23,15 @@ func beatEvery(t *testing.T, interval time.Duration) {
 	usualInterval, usualLimit := heartbeatInterval, heartbeatLimit
 	heartbeatInterval, heartbeatLimit = interval, time.Second
 	t.Cleanup(func() { heartbeatInterval, heartbeatLimit = usualInterval, usualLimit })
+}
+
+// lockDir keeps a lock on a directory, as package operations does.
+func lockDir(t *testing.T, way Transport, dir string) (*Resident, error) {
+	t.Helper()
+	lock, err := way.StartResident(t.Context(), "db1", Command{Argv: []string{"flock", "-n", dir, "cat"}})
+	must(t, err)
+	t.Cleanup(lock.Close)
+	return lock, lock.Echo(t.Context(), "locked")
 }
 
 func endsWithin(s *Session, limit time.Duration) bool {
@@ -53,11 +62,10 @@ func TestWhatAVanishedOwnerLeavesEndsButALockOutlastsItsStep(t *testing.T) {
 	awaitSteps = strings.Replace(awaitSteps, ".*", ".*echo begun.*", 1) // not for the commands of other tests
 	way, _ := loopbackSSH(t, "")
 	end, dir := runStep(t, way), t.TempDir()
-	lock, err := TakeLock(t.Context(), way, "db1", Facts{}, dir, "start")
+	lock, err := lockDir(t, way, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer lock.Release()
 	shell, err := way.Open(t.Context(), "db1")
 	if err != nil {
 		t.Fatal(err)
@@ -66,14 +74,15 @@ func TestWhatAVanishedOwnerLeavesEndsButALockOutlastsItsStep(t *testing.T) {
 	if !endsWithin(shell, 10*time.Second) {
 		t.Error("the shell stays")
 	}
-	if endsWithin(lock.session, time.Second) {
+	if endsWithin(&lock.session, time.Second) {
 		t.Error("the lock has ended before the step")
 	}
-	if _, err := TakeLock(t.Context(), way, "db1", Facts{}, dir, "start"); !errors.Is(err, ErrLocked) {
+	_, err = lockDir(t, way, dir)
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != Failed || e.Exit != 1 || !e.Quiet() {
 		t.Errorf("a second lock: %v", err)
 	}
 	end()
-	if !endsWithin(lock.session, 10*time.Second) {
+	if !endsWithin(&lock.session, 10*time.Second) {
 		t.Error("the lock stays")
 	}
 }
@@ -82,15 +91,15 @@ func TestAnIdleOwnerKeepsItsLockUntilItReleasesIt(t *testing.T) {
 	beatEvery(t, 50*time.Millisecond)
 	way, _ := loopbackSSH(t, "")
 	dir := t.TempDir()
-	lock, err := TakeLock(t.Context(), way, "db1", Facts{}, dir, "start")
+	lock, err := lockDir(t, way, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if endsWithin(lock.session, 2*time.Second) {
+	if endsWithin(&lock.session, 2*time.Second) {
 		t.Error("the lock is lost")
 	}
 	defer runStep(t, way)()
-	lock.Release()
+	lock.Close()
 	if !errors.Is(lock.session.failure, ErrNoInput) {
 		t.Errorf("it had to be killed: %v", lock.session.failure)
 	}

@@ -91,8 +91,7 @@ func (r *reader) serverOutput() *History {
 		previous *History
 		reading  safe.Group
 	)
-	runtime, _ := r.transport.container()
-	if slices.ContainsFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "kubectl" || path.Base(word) == "oc" }) {
+	if r.transport.ViaKubernetes() {
 		reading.Go(func() { previous = r.containerLog("--previous") })
 	}
 	h := r.containerLog()
@@ -235,9 +234,9 @@ func (r *reader) isOutput(file string) bool {
 // journalUnit returns the unit whose journal has the server's output, or "" if it is unknown.
 // journalctl knows no aliases, so systemd is asked for the name.
 func (r *reader) journalUnit() string {
-	s := Service{Flavour: r.facts.Flavour}
-	if r.facts.Unit == "" && units[s.Flavour] != nil && r.fatalErr() == nil && !r.transport.InContainer() {
-		_ = s.readUnits(r.ctx, r.transport, r.host, "") // then it is the usual one
+	var s UnitState
+	if r.facts.Unit == "" && units[r.facts.Flavour] != nil && r.fatalErr() == nil && !r.transport.InContainer() {
+		s, _ = r.UnitState(false) // then it is the usual one
 	}
-	return cmp.Or(r.facts.Unit, s.unit())
+	return cmp.Or(r.facts.Unit, s.Name, defaultUnit(r.facts.Flavour))
 }

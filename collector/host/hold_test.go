@@ -66,7 +66,7 @@ func TestAServerIsHeldOnlyWhenSystemdShowsItOnAllItsUnits(t *testing.T) {
 		}
 		_, err = s.Do(t.Context(), way, "localhost", Hold, facts, nil)
 		state := &State{}
-		state.Hold, state.HoldGap = (&reader{ctx: t.Context(), transport: way, host: "localhost", facts: facts}).hold()
+		state.Hold, state.HoldGap = NewReader(t.Context(), way, "localhost", facts).hold()
 		if (err == nil) != c.held || state.Held() != c.held || state.Hold == "" {
 			t.Errorf("%s: %v; %q, %q", name, err, state.Hold, state.HoldGap)
 		}
@@ -81,7 +81,7 @@ func TestAServerIsHeldOnlyWhenSystemdShowsItOnAllItsUnits(t *testing.T) {
 }
 
 func TestAHoldThatSudoAllowsOnlyInPartNamesTheDoctor(t *testing.T) {
-	way := fakeHost(t, `case "$*" in find*bootstrap*) echo "sudo: a password is required" >&2; exit 1;;
+	way := fakeTarget(t, `case "$*" in find*bootstrap*) echo "sudo: a password is required" >&2; exit 1;;
 systemctl*) printf 'Id=mysql@bootstrap.service\nLoadState=loaded\nActiveState=inactive\n\n'
 	printf 'Id=mysql.service\nLoadState=loaded\n';; esac`)
 	s, err := Detect(t.Context(), way, "db1", model.FlavourPXC, nil)

@@ -43,7 +43,8 @@ type Facts struct {
 	// ByHand means that, if there is no unit, the running server's command line is taken for that of its next start.
 	ByHand bool
 
-	contained bool // Arguments are those of a container's command
+	// contained means that Arguments are those of a container's command.
+	contained bool
 }
 
 // State is what can be seen of a node on its host, whether its server runs or not.
@@ -86,8 +87,8 @@ type State struct {
 	HoldGap string `json:"-"`
 	// Backup says that the data directory was filled from a backup, and has not been in a cluster since.
 	Backup bool `json:"-"`
-
-	flavour model.Flavour
+	// flavour is that of the facts.
+	flavour model.Flavour `json:"-"`
 }
 
 // DataDir is the server's data directory.
@@ -168,6 +169,16 @@ type reader struct {
 	mutex    sync.Mutex
 	fatal    error // once set, no more commands are tried
 	answered bool  // a command has completed
+}
+
+// NewReader returns a reader for one look at a host.
+func NewReader(ctx context.Context, w Transport, name string, facts Facts) *reader {
+	return &reader{ctx: ctx, transport: w, host: name, facts: facts}
+}
+
+// UseHelper makes later commands run in a helper for a stopped container. volume is as in Command.
+func (r *reader) UseHelper(stopped *container.Container, volume string) {
+	r.stopped, r.volume = stopped, volume
 }
 
 func (r *reader) fatalErr() error {
@@ -255,6 +266,9 @@ func (r *reader) printOptions() (text, source string, err error) {
 	}
 	return "", "", err
 }
+
+// FindDataDir reads the option files, and returns the data directory.
+func (r *reader) FindDataDir() Part[DataDir] { return r.dataDir(r.options()) }
 
 // dataDir finds the data directory. That of a stopped container must be in a volume: a helper would see the image's.
 func (r *reader) dataDir(options Part[Options]) Part[DataDir] {

@@ -67,6 +67,11 @@ func isBackup(names []string, saved *Grastate) bool {
 	return !saved.HasHistory() // a start that fails creates both files
 }
 
+// Grastate reads a grastate.dat that is known to exist in a data directory.
+func (r *reader) Grastate(dir string) Part[*Grastate] {
+	return readFile(r, dir, grastateFile, []string{grastateFile}, ParseGrastate)
+}
+
 // readFile reads and parses a file; nil if it is not there.
 func readFile[T any](r *reader, dir, name string, names []string, parse func(string) (T, error)) Part[*T] {
 	if !slices.Contains(names, name) {
@@ -82,6 +87,8 @@ func readFile[T any](r *reader, dir, name string, names []string, parse func(str
 	}
 	return known(&value)
 }
+
+const lineLimit = LineLimit
 
 // logLines is how much of the error log is read.
 const logLines = 80
@@ -256,4 +263,47 @@ func Exists(ctx context.Context, w Transport, name, path string) Part[bool] {
 		return unknownErr[bool](err)
 	}
 	return known(true)
+}
+
+const grastateFile = "grastate.dat"
+
+const (
+	cacheFile = "galera.cache"
+	viewFile  = "gvwstate.dat"
+)
+
+// Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
+// that the next transfer removes itself, and a saved view that would make the node Primary on its own.
+func (s *State) Clearable() []string {
+	out := clearable(s.Leftovers.Value)
+	if s.flavour == model.FlavourPXC { // without this marker, its unit cannot start on what an SST has left
+		out = slices.DeleteFunc(out, func(name string) bool { return name == transferMark })
+	}
+	if s.RestoresPrimary() {
+		out = append(out, viewFile)
+	}
+	return out
+}
+
+// clearable filters names against the only files that may ever be cleared.
+func clearable(names []string) []string {
+	return slices.DeleteFunc(append(slices.Clone(leftovers), viewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
+}
+
+// These files identify a data directory. A server killed early in an SST has only the provider's.
+var (
+	databaseMarks = []string{"ibdata1", "mysql", "aria_log_control", "mysql.ibd"}
+	dataMarks     = append(slices.Clone(databaseMarks), grastateFile, cacheFile)
+)
+
+func (r *reader) listDir(dir string) ([]string, error) {
+	text, err := r.run("ls", "-1A", dir)
+	return strings.Split(text, "\n"), err
+}
+
+// possibleLeftovers returns those that a transfer to this kind of server can leave.
+func (s *State) possibleLeftovers() []string {
+	return slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool {
+		return name == pxcTransferDir && s.flavour != model.FlavourPXC
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -16,10 +17,7 @@ import (
 	"github.com/galeratop/galeratop/model/galera"
 )
 
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
-}
+func fakeHost(t *testing.T, script string) Transport { return Transport{Prefix: hostPrefix(t, script)} }
 
 // crashedHost answers as the host of a node whose server was killed during an SST.
 const crashedHost = `case "$*" in
@@ -149,7 +147,7 @@ func TestConflictingDataDirectoriesAreUnknown(t *testing.T) {
 
 func TestAHostOutOfReachIsAskedOnce(t *testing.T) {
 	count := t.TempDir() + "/asked"
-	s, err := Inspect(t.Context(), fakeSSH(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255"), "db1", Facts{Flavour: model.FlavourMariaDB})
+	s, err := Inspect(t.Context(), Transport{Prefix: sshPrefix(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255")}, "db1", Facts{Flavour: model.FlavourMariaDB})
 	if kindOf(err) != Unreachable || s.Server.Known() || s.Grastate.Known() || s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
 		t.Errorf("%+v %v", s, err)
 	}
@@ -272,35 +270,6 @@ func TestOptionsAreReadFromBothPrinters(t *testing.T) {
 	}
 }
 
-func TestAPositionIsRecoveredByTheFirstProgramThatExists(t *testing.T) {
-	const uuid = "6d0a2a1e-e792-11f1-a0f5-824a4f6df442"
-	const none = `"ps "*) echo 1 S init;; "my_print"*) exit 1;; `
-	const onlyScript = `mysqld*) echo "sudo: a password is required" >&2; exit 1;; ` +
-		`"mysql-systemd galera-recovery") echo --wsrep_start_position=` + uuid + `:7;;`
-	for name, c := range map[string]struct {
-		facts  Facts
-		script string
-		seqno  int64
-		says   string
-	}{
-		"the script":        {Facts{Flavour: model.FlavourMariaDB}, none + `"galera_recovery") echo --wsrep_start_position=` + uuid + `:9;;`, 9, ""},
-		"the server":        {Facts{Flavour: model.FlavourMariaDB, User: "my"}, none + `galera_recovery*) exit 127;; "mariadbd --user=my --wsrep-recover --disable-log-error") echo "WSREP: Recovered position: ` + uuid + `:8" >&2;;`, 8, ""},
-		"PXC, sudo":         {Facts{Flavour: model.FlavourPXC}, none + onlyScript, 7, ""},
-		"PXC, its own file": {Facts{Flavour: model.FlavourPXC, DefaultsFile: "/x.cnf"}, none + `"mysqld --defaults-file=/x.cnf --user=mysql --wsrep-recover --log-error-verbosity=3 --disable-log-error") echo "[WSREP] Recovered position: ` + uuid + `:6";;`, 6, ""},
-		"never to eval":     {Facts{Flavour: model.FlavourMariaDB, DefaultsFile: "/x;reboot"}, none + `galera_recovery*) exit 9;; "mariadbd --defaults-file=/x;reboot"*) echo "Recovered position: ` + uuid + `:5";;`, 5, ""},
-		"without wsrep_on":  {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery) echo;;`, -1, "without wsrep_on"},
-		"it fails":          {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery) echo corrupt >&2; exit 1;;`, -1, "corrupt"},
-		"nobody can":        {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery|mariadbd*) exit 127;;`, -1, "mariadbd"},
-		"which server":      {Facts{}, none, -1, "not known"},
-		"it runs":           {Facts{Flavour: model.FlavourMariaDB, DataDir: "/d"}, `"ps "*) echo 1 S init; echo 7 S mysqld;; "readlink /proc/7/cwd") echo /d;; "my_print"*) ;;`, -1, "is running, as process 7"},
-	} {
-		p, err := Recover(t.Context(), fakeHost(t, `case "$*" in `+c.script+` *) echo "unexpected $*" >&2; exit 5;; esac`), "db1", c.facts, nil)
-		if p.Seqno != c.seqno || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v %v", name, p, err)
-		}
-	}
-}
-
 func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, answers := range []int{0, 1} {
@@ -338,6 +307,70 @@ func TestABackupIsToldFromWhatAnSSTHasLeft(t *testing.T) {
 	} {
 		if got := isBackup(strings.Fields("ibdata1 mariadb_backup_info "+c.files), c.saved); got != c.want {
 			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
+func TestADataDirectoryWithAnAwkwardNameIsReadThroughARealSSHServer(t *testing.T) {
+	way := Transport{Prefix: startSSHD(t).Prefix("id", "known_hosts")}
+	home := t.TempDir()
+	mark := filepath.Join(home, "mark")
+	for _, name := range []string{"it's $(touch " + strings.ReplaceAll(mark, "/", "%2f") + ") `id`; a", "x\"y\\z * ~ &", "-rf", "ä #1"} {
+		dir := filepath.Join(home, name)
+		if err := os.Mkdir(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, "grastate.dat"), []byte(stopped), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		state, err := Inspect(t.Context(), way, loopback, Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
+		if err != nil || state.Grastate.Value == nil || state.Grastate.Value.Seqno != 1204 || state.Disk.Value.Size <= 0 || !slices.Equal(state.Log.Value.Lines, strings.Split(strings.TrimSpace(stopped), "\n")) {
+			t.Errorf("%q: %+v %v", name, state, err)
+		}
+	}
+	files, err := os.ReadDir(home)
+	if err != nil || len(files) != 4 || exists(mark) {
+		t.Errorf("%v %v", files, err)
+	}
+}
+
+func TestADataDirectoryMayBeDirectlyBelowTheRoot(t *testing.T) {
+	for dir, safe := range map[string]bool{"/data": true, "/srv": true, "/": false, "/var": false, "/etc": false} {
+		if why := unsafeDir(dir); (why == "") != safe {
+			t.Errorf("%s: %q", dir, why)
+		}
+	}
+}
+
+func TestARefusalOfSudoIsNeverAFact(t *testing.T) {
+	for said, want := range map[string]Kind{
+		"": Failed,
+		"sudo: unable to resolve host db1: Name or service not known": Failed,
+		"sudo-rs: I am sorry galeratop. I cannot do that":             Denied,
+		"sudo: Ein Passwort ist notwendig":                            Denied,
+		"doas: Authentication required":                               Denied,
+		"sudo: test: command not found":                               Missing,
+	} {
+		way := fakeHost(t, "echo '"+said+"' >&2; exit 1")
+		_, err := way.Run(t.Context(), "db1", reading("test"))
+		if exists := Exists(t.Context(), way, "db1", "/x"); kindOf(err) != want || exists.Known() != (want == Failed) {
+			t.Errorf("%q: %s, %+v", said, kindOf(err), exists)
+		}
+	}
+}
+
+func TestTheDefaultDataDirectoryIsThatOfTheServerProgram(t *testing.T) {
+	for script, want := range map[string]string{
+		`[ $1 = mariadbd ] && echo 'datadir   /var/lib/mariadb/'; exit 1`: "/var/lib/mariadb",
+		`[ $1 = ls ] && echo ibdata1`:                                     usualDataDir,
+		`[ $1 = ls ]`:                                                     "",
+	} {
+		r := reader{
+			ctx: t.Context(), transport: fakeHost(t, script), host: "db1",
+			facts: Facts{Flavour: model.FlavourMariaDB},
+		}
+		if dir := r.dataDir(known(Options{})); dir.Value.Path != want || dir.Known() != (want != "") {
+			t.Errorf("%s: %+v", script, dir)
 		}
 	}
 }

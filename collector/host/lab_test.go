@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -21,6 +23,13 @@ import (
 
 // labService, as first argument, makes the test binary stand in for systemctl.
 const labService = "lab-service"
+
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && os.Args[1] == labService {
+		os.Exit(askLab(os.Args[2:]))
+	}
+	goleak.VerifyTestMain(m)
+}
 
 // askLab asks the test that owns the cluster to start or stop a node, and relays its output and exit code.
 func askLab(args []string) int {
@@ -208,7 +217,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 	}
 	n.Crash()
 	// Over real ssh, as in production.
-	way := startSSHD(t).good()
+	way := Transport{Prefix: startSSHD(t).Prefix("id", "known_hosts")}
 	for i, word := range way.Prefix {
 		way.Prefix[i] = strings.ReplaceAll(word, "{host}", loopback)
 	}

@@ -21,8 +21,7 @@ func (r *reader) library(options Part[Options]) Part[galera.Library] {
 		return unknown[galera.Library]("the library that the server loads is unknown")
 	}
 	search := []string{"grep", "-aoE", "-e", libraryMark, file}
-	r.transport.measureWrapper(r.ctx, r.host, search)
-	if _, why := r.transport.escape(r.host, search); why != "" {
+	if why := r.transport.CheckArgs(r.ctx, r.host, search); why != "" {
 		return unknown[galera.Library](why)
 	}
 	text, err := r.run(search...)

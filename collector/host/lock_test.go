@@ -29,8 +29,8 @@ func TestALockHasOneHolderAndLeavesNothing(t *testing.T) {
 		t.Fatalf("another directory: %v", err)
 	}
 	other.Release()
-	_ = first.session.in.Close() // all that the death of its holder does
-	<-first.session.ended
+	first.process.EndInput() // all that the death of its holder does
+	<-first.process.Ended()
 	next, err := take(dir)
 	if err != nil || first.Held() {
 		t.Fatalf("after its holder: %v, held %t", err, first.Held())
@@ -43,9 +43,18 @@ func TestALockHasOneHolderAndLeavesNothing(t *testing.T) {
 }
 
 func TestALockThatIsDeniedIsNotSomebodyElses(t *testing.T) {
-	way := fakeHost(t, `echo "sudo: a password is required" >&2; exit 1`)
+	way := fakeTarget(t, `echo "sudo: a password is required" >&2; exit 1`)
 	_, err := TakeLock(t.Context(), way, "db1", Facts{}, "/var/lib/mysql", "start")
 	if err == nil || errors.Is(err, ErrLocked) || CanLock(t.Context(), way, "db1", Facts{}) == nil {
 		t.Errorf("%v", err)
+	}
+}
+
+func TestABannerDoesNotHideThatSomebodyHoldsTheLock(t *testing.T) {
+	prefix, _ := loopbackPrefix(t, noisy, "false") // as flock does
+	way := Transport{Prefix: prefix}
+	t.Parallel()
+	if _, err := TakeLock(t.Context(), way, "db1", Facts{}, "/data", "start"); !errors.Is(err, ErrLocked) {
+		t.Error(err)
 	}
 }

@@ -2,42 +2,9 @@ package host
 
 import (
 	"cmp"
-	"maps"
 	"path"
-	"regexp"
 	"slices"
-	"strings"
-
-	"github.com/galeratop/galeratop/model"
 )
-
-// Before an SST that is certain, the databases are renamed into the copy, which takes no time. The data directory
-// itself stays, and so does every file that is not known to come with the SST, such as a key: those are copied.
-
-var (
-	engineFile   = regexp.MustCompile(`^(ibdata\d+|ib_logfile\d+|undo\d+|aria_log_control|aria_log\.\d+)$`)
-	galeraFile   = regexp.MustCompile(`^(grastate\.dat|gvwstate\.dat|galera\.cache|gcache\.page\.\d+)$`)
-	schemaFile   = regexp.MustCompile(`^/[^/]+/(db\.opt|[^/]+\.frm)$`)
-	binlogSuffix = regexp.MustCompile(`\.(\d{6,}|index)$`)
-	// usualTablespace matches an innodb_data_file_path whose files engineFile knows.
-	usualTablespace = regexp.MustCompile(`^(ibdata\d+:[^;]*;?)*$`)
-	// entryForm matches the names that the sudo rules allow.
-	entryForm = regexp.MustCompile(`^\.?[^ /.][^ /]*$`)
-)
-
-// movePlan sorts the entries of a data directory.
-type movePlan struct {
-	renamed, copied []string
-	// resumes is the copy that an earlier move has begun to fill, or "".
-	resumes  string
-	complete bool // that move has ended
-}
-
-// Movable reports whether Move can keep the data.
-func (d *Data) Movable() bool { return len(d.move.renamed) > 0 && d.Reusable == "" }
-
-// Moved reports whether an earlier Move has taken the data, or a part of it.
-func (d *Data) Moved() bool { return d.move.resumes != "" }
 
 // Move keeps the data where Copy would, and leaves the server without it. It requires Movable.
 func (d *Data) Move(stamp string) Change {
@@ -51,9 +18,6 @@ func (d *Data) Move(stamp string) Change {
 	}
 	return c
 }
-
-// MovePath returns where Move puts the data.
-func (d *Data) MovePath(stamp string) string { return cmp.Or(d.move.resumes, d.CopyPath(stamp)) }
 
 func inDir(dir string, names []string) (paths []string) {
 	for _, name := range names {
@@ -78,7 +42,7 @@ func (c *Change) beforeMove(owner string) []Command {
 }
 
 // applyMove renames last, so that a later run can recognise the directory by the files that were copied.
-func (c *Change) applyMove(r *reader, rename Command) error {
+func (c *Change) applyMove(r *target, rename Command) error {
 	to := cmp.Or(c.move.resumes, c.creates)
 	files, err := r.listData(c.dir)
 	if err != nil {
@@ -101,98 +65,4 @@ func (c *Change) applyMove(r *reader, rename Command) error {
 		}
 	}
 	return c.compare(r, files, to)
-}
-
-// mayMove reports whether a rename is possible, and leaves a directory in which the server can start.
-func (s *State) mayMove(files listing) bool {
-	d := &s.Data.Value
-	isEngines := func(file string) bool { return path.Dir(file) != "/" && engineFile.MatchString(path.Base(file)) }
-	switch {
-	case s.flavour != model.FlavourMariaDB, s.Unit.Value.Contained: // their scripts may initialise a new database
-		return false
-	case d.ParentDisk.mount == "", d.ParentDisk.mount != s.Disk.Value.mount:
-		return false
-	case len(d.Outside) > 0, len(d.Missed) > 0:
-		return false
-	case slices.ContainsFunc(d.Elsewhere, isEngines), len(files.only(isEngines)) > 0:
-		return false // InnoDB does not start with only some of its files
-	}
-	return usualTablespace.MatchString(s.nextOptions()["innodb_data_file_path"])
-}
-
-// planMove returns the zero plan if the data must be copied.
-func (r *reader) planMove(s *State, files listing) (plan movePlan) {
-	if !s.mayMove(files) {
-		return movePlan{}
-	}
-	renames := map[string]bool{}
-	for file := range files {
-		renames[topEntry(file)] = renames[topEntry(file)] || s.comesWithSST(file, files)
-	}
-	for _, name := range slices.Sorted(maps.Keys(renames)) {
-		switch {
-		case !entryForm.MatchString(name):
-			return movePlan{}
-		case name == grastateFile: // it goes first, so that no start takes a part of the data for the whole
-			plan.renamed = slices.Insert(plan.renamed, 0, name)
-		case renames[name]:
-			plan.renamed = append(plan.renamed, name)
-		default:
-			plan.copied = append(plan.copied, name)
-		}
-	}
-	if len(renames) > mostElsewhere || !slices.Contains(plan.copied, "mysql") {
-		return movePlan{}
-	}
-	plan.resumes, plan.complete = r.earlierMove(&s.Data.Value, files, renames)
-	return plan
-}
-
-// earlierMove returns the copy into which this data has been moved, or "", and whether all of it is there.
-func (r *reader) earlierMove(d *Data, files listing, renames map[string]bool) (dir string, complete bool) {
-	isRenamed := func(file string) bool { return renames[topEntry(file)] }
-	staying := files.only(func(file string) bool { return !isRenamed(file) })
-	if newest := r.newestCopyWith(d, staying); newest != "" {
-		if kept, err := r.listData(newest); err == nil && len(kept.only(isRenamed)) == 0 {
-			return newest, len(files.only(isRenamed)) == 0
-		}
-	}
-	if len(files.only(isInSchema)) > 0 {
-		return "", false
-	}
-	// A start that has failed since has made new files of InnoDB, which have no rows, and touched the tables of mysql.
-	// Their definitions still tell which data this was: every SST gives them a new time.
-	if definitions := files.only(schemaFile.MatchString); len(definitions) > 0 {
-		dir = r.newestCopyWith(d, definitions)
-	}
-	return dir, dir != ""
-}
-
-func (l listing) only(wanted func(file string) bool) listing {
-	some := maps.Clone(l)
-	maps.DeleteFunc(some, func(file string, _ listedFile) bool { return !wanted(file) })
-	return some
-}
-
-// isInSchema leaves out the schema mysql, since the units of some packages refuse to start without it.
-func isInSchema(file string) bool { return schemaFile.MatchString(file) && topEntry(file) != "mysql" }
-
-// topEntry returns the entry of the data directory that a listed file is, or is in.
-func topEntry(file string) string {
-	name, _, _ := strings.Cut(strings.TrimPrefix(file, "/"), "/")
-	return name
-}
-
-// comesWithSST reports whether a listed file is of the databases, or of their logs.
-func (s *State) comesWithSST(file string, files listing) bool {
-	if name := file[1:]; engineFile.MatchString(name) || galeraFile.MatchString(name) {
-		return true
-	}
-	if path.Dir(file) != "/" {
-		return isInSchema(file)
-	}
-	stem := strings.TrimSuffix(file, path.Ext(file))
-	_, indexed := files[stem+".index"]
-	isRelayLog := strings.Contains(stem, "relay") || stem[1:] == path.Base(s.nextOptions()["relay_log"])
-	return indexed && !isRelayLog && binlogSuffix.MatchString(file)
 }

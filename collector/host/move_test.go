@@ -137,6 +137,7 @@ func TestSomeLayoutsAreOnlyCopied(t *testing.T) {
 		"undo logs below":     func(d *disk) { d.put("undo/undo002", "u") },
 		"a tablespace's name": func(d *disk) { d.options = "--innodb-data-file-path=system:12M:autoextend\n" },
 		"a table elsewhere":   func(d *disk) { d.put("app/u.isl", d.put("../fast/u.ibd", "u")) },
+		"a mount point":       func(d *disk) { d.mounted = true },
 		"a blank in a name":   func(d *disk) { d.put("my notes", "n") },
 	} {
 		d := newMovableDisk(t)
@@ -144,11 +145,6 @@ func TestSomeLayoutsAreOnlyCopied(t *testing.T) {
 		if d.look().Data.Value.Movable() {
 			t.Errorf("%s: movable, want a copy", name)
 		}
-	}
-	state := newMovableDisk(t).look()
-	state.Disk.Value.mount = state.Data.Value.Dir
-	if state.mayMove(nil) {
-		t.Error("a mount point is movable, want a copy")
 	}
 }
 

@@ -2,10 +2,8 @@ package host
 
 import (
 	"context"
-	"errors"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/collector/hostnotes"
 )
@@ -38,29 +36,3 @@ func ReadNotes(ctx context.Context, w Transport, name string, facts Facts) []hos
 
 // TakesNotes reports whether notes can be left through the transport.
 func (w Transport) TakesNotes() bool { return w.Known() && w.lockable() == nil }
-
-// LeaveNote appends a note in a data directory, as the server's user. An empty directory has to stay empty.
-func LeaveNote(ctx context.Context, w Transport, name string, facts Facts, note hostnotes.Note) error {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
-	dir := r.dataDir(r.options())
-	if !dir.Known() {
-		return errors.New(dir.Unknown)
-	}
-	if err := (&Change{dir: dir.Value.Path}).checkFiles(&r); err != nil {
-		return err
-	}
-	c := Command{
-		Argv: []string{"tee", "-a", path.Join(dir.Value.Path, hostnotes.File)}, As: facts.account(),
-		Input: note.Line(),
-	}
-	if !w.makesRoot() {
-		if uid, _ := r.run("id", "-u"); strings.TrimSpace(uid) == "0" {
-			c.Argv = append([]string{"runuser", "-u", c.As, "--"}, c.Argv...)
-		}
-	}
-	out, err := w.Run(ctx, name, c)
-	if err == nil && !strings.Contains(string(out.Stdout), c.Input) {
-		return ErrNoInput
-	}
-	return err
-}

@@ -3,9 +3,6 @@ package host
 import (
 	"context"
 	"errors"
-
-	"github.com/galeratop/galeratop/collector/host/container"
-	"github.com/galeratop/galeratop/model/access"
 )
 
 // StepResult is an executed command with its output.
@@ -91,30 +88,4 @@ func (s *Service) recheck(ctx context.Context) error {
 		return nil
 	}
 	return s.check(ctx)
-}
-
-// provenStopped fails unless no server is running on the node's data. It returns the node's container, or nil on a host.
-func provenStopped(ctx context.Context, w Transport, name string, facts Facts) (*container.Container, error) {
-	r := reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
-	dir := r.dataDir(r.options())
-	server, _ := r.processes(dir)
-	switch {
-	case !server.Known():
-		return nil, r.refuse("server-unknown", "not known whether the server is stopped: "+server.Unknown)
-	case server.Value.Running:
-		return nil, r.refuse("server-running", "the server is running, as process "+server.Value.PID)
-	}
-	return r.stoppedContainer()
-}
-
-// admitsChange is for a command that names a host without going through the transport.
-func (w Transport) admitsChange(ctx context.Context, name string) error {
-	if w.Admit == nil {
-		return nil
-	}
-	_, err := w.Admit(access.WithIntent(ctx, true), name)
-	if e, ok := errors.AsType[*Error](err); ok && (e.Kind == BadName || e.Code == access.CodeOtherMachine) {
-		return err
-	}
-	return nil // such a command may work while the host cannot be reached
 }

@@ -48,3 +48,9 @@ func TestTheSegmentIsReadFromTheOptionFiles(t *testing.T) {
 		t.Errorf("got %q, want only the segment", got)
 	}
 }
+
+func TestOnlyPathsAreKeptOfTheProviderOptions(t *testing.T) {
+	if got := ParseOptions("--wsrep_provider_options=some.key=hunter2; gcache.name = x")["wsrep_provider_options"]; got != "gcache.name=x" {
+		t.Error(got)
+	}
+}

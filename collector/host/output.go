@@ -1,9 +1,38 @@
 package host
 
-import "context"
+import (
+	"context"
+	"strings"
+	"time"
+)
 
 // ReadOutput returns the end of what a node's container has printed, whatever its server logs to; nil if it cannot be read.
 func ReadOutput(ctx context.Context, w Transport, name string) *History {
 	r := reader{ctx: ctx, transport: w, host: name}
 	return r.containerLog()
+}
+
+// containerLog returns the tail of the container's output, or nil if unavailable.
+func (r *reader) containerLog(options ...string) *History {
+	if !r.transport.InContainer() {
+		return nil
+	}
+	for lines := tailLines; lines > 100; lines /= 4 {
+		out, err := r.transport.containerEnd(r.ctx, r.host, lines, options...)
+		if err != nil {
+			return nil
+		}
+		if out.Truncated {
+			continue // the newest lines are missing
+		}
+		h := &History{Text: string(out.Stdout) + string(out.Stderr), Zone: time.UTC} // the default in common images
+		h.Truncated = strings.Count(h.Text, "\n") >= lines
+		if zone, err := r.run("date", "+%z"); err == nil {
+			if told, err := historyOf("", zone); err == nil {
+				h.Zone = told.Zone
+			}
+		}
+		return h
+	}
+	return nil
 }

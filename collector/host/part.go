@@ -1,7 +1,5 @@
 package host
 
-import "errors"
-
 // Part is a value read from a host, or the reason it is unknown. Unreadable is never confused with absent.
 type Part[T any] struct {
 	Value   T      `json:"value"`
@@ -16,11 +14,3 @@ func known[T any](value T) Part[T] { return Part[T]{Value: value} }
 func unknown[T any](why string) Part[T] { return Part[T]{Unknown: why} }
 
 func unknownErr[T any](err error) Part[T] { return Part[T]{Unknown: err.Error()} }
-
-// kindOf returns the Kind of an *Error, and "" for other errors.
-func kindOf(err error) Kind {
-	if e, ok := errors.AsType[*Error](err); ok {
-		return e.Kind
-	}
-	return ""
-}

@@ -8,11 +8,12 @@ import (
 )
 
 func TestOutputIsKeptThoughItsReaderComesLate(t *testing.T) {
+	const text = "seqno: 1204\n"
 	read, write, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := write.WriteString(stopped); err != nil {
+	if _, err := write.WriteString(text); err != nil {
 		t.Fatal(err)
 	}
 	if err := read.SetReadDeadline(time.Now().Add(-time.Second)); err != nil {
@@ -22,7 +23,7 @@ func TestOutputIsKeptThoughItsReaderComesLate(t *testing.T) {
 	p := &pipe{read: read, write: write, done: make(chan struct{})}
 	p.copyTo(&got)
 	p.finish(time.Now())
-	if got.String() != stopped {
+	if got.String() != text {
 		t.Errorf("%q", got.String())
 	}
 }

@@ -53,13 +53,13 @@ func (s *Service) prepare(
 	if s.Preparations(op) == nil {
 		return nil
 	}
-	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
-	state := &State{DataDir: r.dataDir(r.options())}
+	r := newTarget(ctx, w.Visiting(), name, facts)
+	state := &State{DataDir: r.FindDataDir()}
 	if r.files(state); !state.Grastate.Known() {
 		return r.refuse("grastate-unknown", state.Grastate.Unknown)
 	}
 	dir := state.DataDir.Value.Path
-	if s.needsPosition() && state.lacksSeqno() {
+	if s.needsPosition() && lacksSeqno(state) {
 		if err := writePosition(ctx, w, name, facts, dir, state.Grastate.Value.UUID, line); err != nil {
 			return withDoctorHint(err)
 		}
@@ -68,13 +68,13 @@ func (s *Service) prepare(
 		return r.addSystemSchema(dir)
 	}
 	if s.needsView(op) {
-		return (&reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}).writeView(dir)
+		return newTarget(ctx, w.Visiting(), name, facts).writeView(dir)
 	}
 	return nil
 }
 
 // lacksSeqno reports whether the server has crashed with data that is complete.
-func (s *State) lacksSeqno() bool {
+func lacksSeqno(s *State) bool {
 	g := s.Grastate.Value
 	crashed := g != nil && g.HasHistory() && !g.Exact()
 	return crashed && !slices.Contains(s.Leftovers.Value, "sst_in_progress")
@@ -100,7 +100,7 @@ func setSeqno(dir string, seqno int64) Change {
 }
 
 // addSystemSchema gets a data directory past the unit's check. The SST replaces the empty directory.
-func (r *reader) addSystemSchema(dir string) error {
+func (r *target) addSystemSchema(dir string) error {
 	names, err := r.listDir(dir)
 	if empty := strings.Join(names, "") == ""; err != nil || empty || slices.Contains(names, "mysql") {
 		return err
@@ -126,7 +126,7 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 	all := []Command{
 		reading("ls", "-1A", d.Parent()), reading("stat", "-c", "%F", path.Join(d.Dir, grastateFile)),
 		reading("stat", "-c", "%U:%G %a", copied.creates), reading("du", "-sk", copied.creates),
-		{Argv: lockArgv(state.DataDir.Value.Path, newHolder("start")), As: owner},
+		{Argv: newHolder("start").LockArgv(state.DataDir.Value.Path), As: owner},
 		readingAs(owner, "tail", "-c", notesBytes, note),
 		{Argv: []string{"tee", "-a", note}, As: owner},
 		listCommand("", d.Dir), listCommand("", copied.creates),
@@ -158,11 +158,4 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 		}
 	}
 	return all
-}
-
-// possibleLeftovers returns those that a transfer to this kind of server can leave.
-func (s *State) possibleLeftovers() []string {
-	return slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool {
-		return name == pxcTransferDir && s.flavour != model.FlavourPXC
-	})
 }

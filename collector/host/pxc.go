@@ -28,7 +28,7 @@ func (r *reader) startDelay(s *State) Part[time.Duration] {
 		return unknown[time.Duration]("/proc/uptime does not say when the host was booted")
 	case up >= bootDelay:
 		return Part[time.Duration]{}
-	case !unitForm().MatchString(s.Unit.Value.Name):
+	case !IsUnitName(s.Unit.Value.Name):
 		return unknown[time.Duration](quote(s.Unit.Value.Name) + " is not the name of a unit")
 	}
 	before, err := r.run("systemctl", "show", "--no-pager", "--property=ExecStartPre", s.Unit.Value.Name)
@@ -52,20 +52,6 @@ func (s *State) StartRefused() time.Duration {
 // pxcInitScript is all that Debian's packages of PXC 5.7 have; systemd makes a unit of it. It passes no options on a
 // start.
 const pxcInitScript = "/etc/init.d/mysql"
-
-// scriptArgv returns the command of an operation that must bypass such a unit, and whether it must. A server that the
-// script has bootstrapped runs outside the unit, whose stop then does nothing; the script hands its usual verbs to
-// systemd, and so has others for that server.
-func (s *Service) scriptArgv(op Operation) (argv []string, bypasses bool) {
-	verbs := map[Operation]string{Bootstrap: "bootstrap-pxc", Stop: "bootstrap-stop", Status: "status-bootstrap"}
-	switch {
-	case !s.scriptOnly, op == Start, op != Bootstrap && s.unitActive:
-		return nil, false
-	case verbs[op] == "":
-		return nil, true
-	}
-	return []string{"service", "{unit}", verbs[op]}, true
-}
 
 // noProvider keeps PXC from loading Galera, which it does even for --help and --validate-config: it would open the
 // gcache and grastate.dat, and join or bootstrap.

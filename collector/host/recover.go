@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -95,13 +93,7 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 			continue
 		}
 		if failed, ok := errors.AsType[*Error](err); ok && (failed.Kind == Failed || failed.Kind == Denied) {
-			text := string(out.Stderr) + string(out.Stdout)
-			if why := corruptionError(text); why != "" {
-				failed.Kind, failed.Text = Broken, why
-			} else if f := failureIn(text); f.Text != "" {
-				failed.Kind, failed.Text, failed.Cause = StartBlocked, f.Text, f.Cause
-			}
-			blameFullDisk(&reader{ctx: ctx, transport: w, host: name, facts: facts}, failed)
+			NewReader(ctx, w, name, facts).ExplainRecovery(failed, out)
 		}
 		if err != nil {
 			return none, err
@@ -113,40 +105,4 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 		return p, nil
 	}
 	return none, last
-}
-
-// blameFullDisk names a full disk as the cause of a recovery that has failed without one. galera_recovery keeps the
-// server's words in /tmp, so they are lost if that is full.
-func blameFullDisk(r *reader, failed *Error) {
-	unexplained := failed.Kind == Failed || (failed.Kind == StartBlocked && failed.Cause == "")
-	if !unexplained && failed.Cause != model.CauseSpace {
-		return
-	}
-	for _, dir := range []string{r.dataDir(r.options()).Value.Path, "/tmp"} {
-		text, _ := r.exec(Command{Argv: []string{"df", "-Pk", dir}, OnlyReads: true, AnyUser: dir == "/tmp"})
-		if disk, err := ParseDF(text); err == nil && disk.Full() {
-			failed.Kind, failed.Cause = StartBlocked, model.CauseSpace
-			failed.Text = "the disk of " + dir + " is full (" + failed.Text + ")"
-			return
-		}
-	}
-}
-
-// refusedToRun reports whether a command was not admitted, as by sudoers that name another one.
-func refusedToRun(err error) bool {
-	e, ok := errors.AsType[*Error](err)
-	return ok && e.Kind == Denied && !e.Begun
-}
-
-// corruptionError returns the line in which the server reports corrupt data, or "".
-func corruptionError(text string) string {
-	if causeOf(text) != errorlog.CauseCorrupt {
-		return ""
-	}
-	for line := range strings.Lines(text) {
-		if causeOf(line) == errorlog.CauseCorrupt && strings.Contains(line, "[ERROR]") {
-			return model.Printable(strings.TrimSpace(line), lineLimit)
-		}
-	}
-	return ""
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +23,7 @@ func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 		"[ERROR] InnoDB: preallocating 12582912 bytes for file ./ibtmp1 failed with error 28\n":                 false,
 		"[ERROR] mariadbd: Can't create/write to file '/run/mysqld/mysqld.pid' (Errcode: 2 \"No such file\")\n": false,
 	} {
-		way := fakeHost(t, `case "$*" in galera_recovery) cat >&2 <<'X'`+"\n"+text+"[ERROR] Aborting\nX\n"+`exit 1;; "ps "*) echo 1 S init;; "my_print"*) exit 1;; esac`)
+		way := fakeTarget(t, `case "$*" in galera_recovery) cat >&2 <<'X'`+"\n"+text+"[ERROR] Aborting\nX\n"+`exit 1;; "ps "*) echo 1 S init;; "my_print"*) exit 1;; esac`)
 		_, err := Recover(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB}, nil)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || (e.Kind == Broken) != broken || e.Text == "" {
@@ -35,7 +34,7 @@ func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 
 func TestAFullDiskExplainsARecoveryThatFailsWithoutACause(t *testing.T) {
 	for free, want := range map[string]Error{"0": {Kind: StartBlocked, Cause: model.CauseSpace}, "900000": {Kind: Failed}} {
-		way := fakeHost(t, `case "$*" in galera_recovery) echo "WSREP: Failed to recover position: ''" >&2; exit 1;;
+		way := fakeTarget(t, `case "$*" in galera_recovery) echo "WSREP: Failed to recover position: ''" >&2; exit 1;;
 "ps "*) echo 1 S init;; "df -Pk /tmp") echo tmpfs 1000000 1 `+free+` 9% /tmp;; esac`)
 		_, err := Recover(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB}, nil)
 		if e, ok := errors.AsType[*Error](err); !ok || e.Kind != want.Kind || e.Cause != want.Cause {
@@ -63,5 +62,34 @@ func TestAServerIsNotStartedIfSudoRefusesToWriteItsPosition(t *testing.T) {
 	done, err := s.Do(t.Context(), way, "localhost", Start, d.facts(), nil)
 	if len(done) > 0 || kindOf(err) != Denied || !strings.Contains(err.Error(), "galeratop doctor") {
 		t.Errorf("want no start, and a refusal that names galeratop doctor; got %v, %v", done, err)
+	}
+}
+
+func TestAPositionIsRecoveredByTheFirstProgramThatExists(t *testing.T) {
+	const uuid = "6d0a2a1e-e792-11f1-a0f5-824a4f6df442"
+	const none = `"ps "*) echo 1 S init;; "my_print"*) exit 1;; `
+	const onlyScript = `mysqld*) echo "sudo: a password is required" >&2; exit 1;; ` +
+		`"mysql-systemd galera-recovery") echo --wsrep_start_position=` + uuid + `:7;;`
+	for name, c := range map[string]struct {
+		facts  Facts
+		script string
+		seqno  int64
+		says   string
+	}{
+		"the script":        {Facts{Flavour: model.FlavourMariaDB}, none + `"galera_recovery") echo --wsrep_start_position=` + uuid + `:9;;`, 9, ""},
+		"the server":        {Facts{Flavour: model.FlavourMariaDB, User: "my"}, none + `galera_recovery*) exit 127;; "mariadbd --user=my --wsrep-recover --disable-log-error") echo "WSREP: Recovered position: ` + uuid + `:8" >&2;;`, 8, ""},
+		"PXC, sudo":         {Facts{Flavour: model.FlavourPXC}, none + onlyScript, 7, ""},
+		"PXC, its own file": {Facts{Flavour: model.FlavourPXC, DefaultsFile: "/x.cnf"}, none + `"mysqld --defaults-file=/x.cnf --user=mysql --wsrep-recover --log-error-verbosity=3 --disable-log-error") echo "[WSREP] Recovered position: ` + uuid + `:6";;`, 6, ""},
+		"never to eval":     {Facts{Flavour: model.FlavourMariaDB, DefaultsFile: "/x;reboot"}, none + `galera_recovery*) exit 9;; "mariadbd --defaults-file=/x;reboot"*) echo "Recovered position: ` + uuid + `:5";;`, 5, ""},
+		"without wsrep_on":  {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery) echo;;`, -1, "without wsrep_on"},
+		"it fails":          {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery) echo corrupt >&2; exit 1;;`, -1, "corrupt"},
+		"nobody can":        {Facts{Flavour: model.FlavourMariaDB}, none + `galera_recovery|mariadbd*) exit 127;;`, -1, "mariadbd"},
+		"which server":      {Facts{}, none, -1, "not known"},
+		"it runs":           {Facts{Flavour: model.FlavourMariaDB, DataDir: "/d"}, `"ps "*) echo 1 S init; echo 7 S mysqld;; "readlink /proc/7/cwd") echo /d;; "my_print"*) ;;`, -1, "is running, as process 7"},
+	} {
+		p, err := Recover(t.Context(), fakeTarget(t, `case "$*" in `+c.script+` *) echo "unexpected $*" >&2; exit 5;; esac`), "db1", c.facts, nil)
+		if p.Seqno != c.seqno || (err == nil) != (c.says == "") || err != nil && !strings.Contains(err.Error(), c.says) {
+			t.Errorf("%s: %v %v", name, p, err)
+		}
 	}
 }

@@ -12,32 +12,11 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"go.uber.org/goleak"
 )
-
-func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == labService {
-		os.Exit(askLab(os.Args[2:]))
-	}
-	goleak.VerifyTestMain(m)
-}
 
 var local = Transport{Prefix: []string{}}
 
-// refuseFrames is what a forced command does that allows no shell.
-const refuseFrames = `case "$*" in *"sh -c 'LC_ALL=C "*) exit 1;; esac`
-
-// fakeSSH returns a transport whose ssh is the given script.
-func fakeSSH(t *testing.T, script string) Transport {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "ssh")
-	script = "#!/bin/sh\n" + refuseFrames + "\n" + script
-	if err := os.WriteFile(path, []byte(script), 0o700); err != nil { //nolint:gosec // a program has to be executable
-		t.Fatal(err)
-	}
-	return Transport{Prefix: []string{path, "{host}"}}
-}
+func fakeSSH(t *testing.T, script string) Transport { return Transport{Prefix: sshPrefix(t, script)} }
 
 func TestACommandGivesWhatItPrintedAndItsLinesAsTheyCome(t *testing.T) {
 	var lines []string
@@ -84,13 +63,6 @@ func TestEachFailureIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 			}
 		})
 	}
-}
-
-// shorten overrides a package-level delay for a test, which must not be parallel.
-func shorten(t *testing.T, delay *time.Duration, to time.Duration) {
-	old := *delay
-	*delay = to
-	t.Cleanup(func() { *delay = old })
 }
 
 // timeOut runs a script that prints "ready" and then hangs. On a slow machine it retries with a longer timeout until

@@ -53,17 +53,6 @@ const (
 	NoInit  Init = "none"    // a container
 )
 
-// units lists each flavour's unit names, the most common first.
-var units = map[model.Flavour][]string{
-	model.FlavourMariaDB: {"mariadb", "mysql", "mysqld"},
-	model.FlavourPXC:     {"mysql", "mysqld"},
-	model.FlavourMySQL:   {"mysqld", "mysql"},
-}
-
-// bootstrapUnit runs the first node of a PXC cluster until that server stops. Restarting it bootstraps again, and
-// stopping the normal unit does nothing.
-const bootstrapUnit = "mysql@bootstrap.service"
-
 var bootstrapCommands = map[model.Flavour]map[Init][]string{
 	model.FlavourMariaDB: {Systemd: {"galera_new_cluster"}, SysV: {"service", "{unit}", "bootstrap"}},
 	model.FlavourPXC:     {Systemd: {"systemctl", "start", bootstrapUnit}, SysV: {"service", "{unit}", "bootstrap-pxc"}},
@@ -200,17 +189,7 @@ func (op Operation) command(argv []string) Command {
 	return Command{Argv: argv, Timeout: timeouts[op], OnlyReads: op == Status}
 }
 
-func hasHost(word string) bool { return strings.Contains(word, hostMark) }
-
 func (s *Service) unit() string { return cmp.Or(s.Unit, defaultUnit(s.Flavour)) }
-
-// defaultUnit returns the most common unit name, or "" for an unknown flavour.
-func defaultUnit(f model.Flavour) string {
-	if known := units[f]; known != nil {
-		return known[0]
-	}
-	return ""
-}
 
 func (s *Service) noDefaultReason() string {
 	switch {
@@ -230,16 +209,37 @@ func (s *Step) Route(w Transport, name string) (Transport, Command, error) {
 		return *s.way, s.Command, nil
 	}
 	if !s.Local {
-		w.exact = true
-		return w, s.Command, nil
+		return w.WithoutHelper(), s.Command, nil
 	}
 	if why := CheckName(name); why != "" {
 		return Transport{}, s.Command, &Error{Host: name, Kind: BadName, Text: why}
 	}
-	c := s.Command
-	c.Argv = slices.Clone(c.Argv)
-	for i, word := range c.Argv {
-		c.Argv[i] = fill(word, name, c.timeout())
+	return Transport{Prefix: []string{}, Through: w.Through, Proxy: w.Proxy}, s.Filled(name), nil
+}
+
+// scriptArgv returns the command of an operation that must bypass the unit of PXC 5.7's init script, and whether it
+// must. A server that the script has bootstrapped runs outside the unit, whose stop then does nothing; the script hands
+// its usual verbs to systemd, and so has others for that server.
+func (s *Service) scriptArgv(op Operation) (argv []string, bypasses bool) {
+	verbs := map[Operation]string{Bootstrap: "bootstrap-pxc", Stop: "bootstrap-stop", Status: "status-bootstrap"}
+	switch {
+	case !s.scriptOnly, op == Start, op != Bootstrap && s.unitActive:
+		return nil, false
+	case verbs[op] == "":
+		return nil, true
 	}
-	return Transport{Prefix: []string{}, Through: w.Through, Proxy: w.Proxy}, c, nil
+	return []string{"service", "{unit}", verbs[op]}, true
+}
+
+func (s *Service) whyMasked() string {
+	return "its unit is masked; find out why, then run systemctl unmask " + s.state.Name + " on its host"
+}
+
+// withReset puts reset-failed before the steps that start a failed unit, which may have reached its start limit.
+func (s *Service) withReset(op Operation, steps []Step) []Step {
+	if !s.state.Failed() || op != Start && op != Bootstrap {
+		return steps
+	}
+	reset := Step{Command: Command{Argv: []string{"systemctl", "reset-failed", s.unit()}}, optional: true}
+	return append([]Step{reset}, steps...)
 }

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -85,10 +86,8 @@ const systemctlShow = `[ "$1 $2" = "systemctl show" ] || exit 1
 printf 'Id=mysql@bootstrap.service\nLoadState=loaded\nActiveState=%s\n\nId=mysqld.service\nLoadState=not-found\nActiveState=inactive\n\nId=mysql.service\nLoadState=loaded\nActiveState=inactive\n'
 `
 
-func fakeHost(t *testing.T, script string) Transport {
-	t.Helper()
-	// Past the host's name, $* is the command as the login shell reads it.
-	return fakeSSH(t, "shift\neval \"set -- $*\"\n"+script)
+func fakeTarget(t *testing.T, script string) Transport {
+	return Transport{Prefix: hostPrefix(t, script)}
 }
 
 func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
@@ -100,14 +99,14 @@ func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
 		unit    string
 		first   bool
 	}{
-		"systemd":             {fakeHost(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourPXC, Systemd, "mysql", false},
-		"the first node":      {fakeHost(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourPXC, Systemd, "mysql", true},
-		"a unit of its own":   {fakeHost(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourMySQL, Systemd, "mysql", false},
-		"scripts":             {fakeHost(t, strings.Replace(sysv, "%s", "echo cron; echo mysql", 1)), model.FlavourMariaDB, SysV, "mysql", false},
-		"a container":         {fakeHost(t, strings.Replace(sysv, "%s", "echo cron", 1)), model.FlavourMariaDB, NoInit, "", false},
-		"without init.d":      {fakeHost(t, strings.Replace(sysv, "%s", "exit 2", 1)), model.FlavourMariaDB, NoInit, "", false},
-		"without systemctl":   {fakeHost(t, `case $1 in systemctl) exit 127;; ls) exit 2;; esac`), model.FlavourMariaDB, NoInit, "", false},
-		"first is only PXC's": {fakeHost(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourMySQL, Systemd, "mysql", false},
+		"systemd":             {fakeTarget(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourPXC, Systemd, "mysql", false},
+		"the first node":      {fakeTarget(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourPXC, Systemd, "mysql", true},
+		"a unit of its own":   {fakeTarget(t, strings.Replace(systemctlShow, "%s", "inactive", 1)), model.FlavourMySQL, Systemd, "mysql", false},
+		"scripts":             {fakeTarget(t, strings.Replace(sysv, "%s", "echo cron; echo mysql", 1)), model.FlavourMariaDB, SysV, "mysql", false},
+		"a container":         {fakeTarget(t, strings.Replace(sysv, "%s", "echo cron", 1)), model.FlavourMariaDB, NoInit, "", false},
+		"without init.d":      {fakeTarget(t, strings.Replace(sysv, "%s", "exit 2", 1)), model.FlavourMariaDB, NoInit, "", false},
+		"without systemctl":   {fakeTarget(t, `case $1 in systemctl) exit 127;; ls) exit 2;; esac`), model.FlavourMariaDB, NoInit, "", false},
+		"first is only PXC's": {fakeTarget(t, strings.Replace(systemctlShow, "%s", "active", 1)), model.FlavourMySQL, Systemd, "mysql", false},
 	} {
 		s, err := Detect(t.Context(), c.way, "db1", c.flavour, nil)
 		if err != nil || s.Init != c.init || s.Unit != c.unit || s.Bootstrapped != c.first {
@@ -115,18 +114,17 @@ func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
 		}
 	}
 	for state, stopping := range map[string]bool{"active": false, "deactivating": true} {
-		s, err := Detect(t.Context(), fakeHost(t, "printf 'Id=mariadb.service\nLoadState=loaded\nActiveState="+state+"\n'"), "db1", model.FlavourMariaDB, nil)
+		s, err := Detect(t.Context(), fakeTarget(t, "printf 'Id=mariadb.service\nLoadState=loaded\nActiveState="+state+"\n'"), "db1", model.FlavourMariaDB, nil)
 		if err != nil || s.Stopping != stopping {
 			t.Errorf("%s: %+v %v", state, s, err)
 		}
 	}
-	if _, err := Detect(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1", model.FlavourMariaDB, nil); kindOf(err) != Unreachable {
+	if _, err := Detect(t.Context(), fakeTarget(t, "echo 'Connection refused' >&2; exit 255"), "db1", model.FlavourMariaDB, nil); kindOf(err) != Unreachable {
 		t.Errorf("%v", err)
 	}
 }
 
 func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
-	shorten(t, &retryPause, 0)
 	mark := t.TempDir() + "/bootstrapped"
 	s := &Service{Flavour: model.FlavourMariaDB, Init: Systemd}
 	facts := Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"}
@@ -136,7 +134,7 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 		"whose is unclear":  {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; galera_new*) touch ` + mark + `;; *) exit 1;; esac`, "server-unknown: 77"},
 		"a start that goes": {`case "$*" in ps*) echo "1 Ss init"; echo "77 Ssl mariadbd";; "readlink /proc/77/cwd") echo /;; galera_new*) touch ` + mark + `;; *) exit 2;; esac`, "server-unknown: 77"},
 	} {
-		_, err := s.Do(t.Context(), fakeHost(t, c.script), "db1", Bootstrap, facts, nil)
+		_, err := s.Do(t.Context(), fakeTarget(t, c.script), "db1", Bootstrap, facts, nil)
 		if !refusedFor(err, c.says) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -144,10 +142,97 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 	if exists(mark) {
 		t.Fatal("bootstrapped anyway")
 	}
-	stopped := fakeHost(t, `case "$*" in ps*) echo "1 Ss init"; echo "78 Z mariadbd";; galera_new*) echo founding; touch `+mark+`;; *) exit 1;; esac`)
+	stopped := fakeTarget(t, `case "$*" in ps*) echo "1 Ss init"; echo "78 Z mariadbd";; galera_new*) echo founding; touch `+mark+`;; *) exit 1;; esac`)
 	var said []string
 	done, err := s.Do(t.Context(), stopped, "db1", Bootstrap, facts, func(l string) { said = append(said, l) })
 	if err != nil || !exists(mark) || len(done) != 1 || !strings.HasSuffix(done[0].Line, "ssh db1 galera_new_cluster") || strings.Join(said, "") != "founding" {
 		t.Errorf("%+v %q %v", done, said, err)
+	}
+}
+
+func TestTheRuntimeIsAskedOnTheHostOfTheContainer(t *testing.T) {
+	way := Transport{Prefix: strings.Fields("ssh {host} sudo -n docker exec " + ContainerMark), Containers: map[string]string{"a": "one"}}
+	steps, err := ContainerService(way, "a", nil).Steps(Start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	through, c, _ := steps[0].Route(way, "a")
+	if argv, err := through.Argv("a", c); err != nil || Line(argv) != "ssh a sudo -n docker start one" {
+		t.Errorf("%q, %v", argv, err)
+	}
+	if _, err := way.Argv("b", c); kindOf(err) != BadName || ContainerService(way, "b", nil) != nil {
+		t.Errorf("a host without a container: %v", err)
+	}
+}
+
+func TestACommandThatNamesTheHostStaysInTheSimulation(t *testing.T) {
+	way := Transport{Prefix: []string{"ssh", "{host}"}, Through: new(heldHost).run}
+	step := Step{Command: Command{Argv: []string{"docker", "start", "{host}"}}, Local: true}
+	got, c, err := step.Route(way, "db1")
+	if err != nil || got.Through == nil || Line(c.Argv) != "docker start db1" {
+		t.Errorf("%+v %+v %v", got, c, err)
+	}
+}
+
+func TestTheUnitIsKnownFromTheConfiguredStart(t *testing.T) {
+	for command, want := range map[string]string{
+		"": "", "systemctl start mariadb@shop": "mariadb@shop", "/usr/bin/sudo systemctl --quiet start mysqld": "mysqld",
+		"docker start {host}": "", "systemctl start mariadb@{host}": "", "systemctl start": "",
+	} {
+		if got := StartedUnit(map[Operation][]string{Start: strings.Fields(command)}); got != want {
+			t.Errorf("%q: %q", command, got)
+		}
+	}
+}
+
+func systemdHost(t *testing.T, state string) (_ Transport, asRoot func() string) {
+	t.Helper()
+	prefix, asRoot := systemdPrefix(t, state, "")
+	return Transport{Prefix: prefix}, asRoot
+}
+
+func detected(t *testing.T, way Transport) *Service {
+	t.Helper()
+	s, err := Detect(t.Context(), way, "db1", model.FlavourMariaDB, nil)
+	if err != nil || s.Init != Systemd {
+		t.Fatalf("%+v, %v", s, err)
+	}
+	return s
+}
+
+func TestAFailedUnitIsResetBeforeItsStartIfSudoAllowsIt(t *testing.T) {
+	way, asRoot := systemdHost(t, unitIs("failed", "failed", "signal"))
+	_, err := detected(t, way).Do(t.Context(), way, "db1", Start, Facts{}, nil)
+	want := []string{"sudo -n systemctl reset-failed mariadb", "sudo -n systemctl start mariadb", ""}
+	if err != nil || !slices.Equal(strings.Split(asRoot(), "\n"), want) {
+		t.Errorf("%q, %v", asRoot(), err)
+	}
+}
+
+func TestWithoutABusRootIsAskedForTheUnit(t *testing.T) {
+	way, _ := systemdHost(t, unitIs("deactivating", "stop", "success")+"NoBus=\n")
+	if s := detected(t, way); s.Unit != "mariadb" || !s.Stopping {
+		t.Errorf("%+v", s)
+	}
+}
+
+func TestAMaskedUnitCanOnlyBeStopped(t *testing.T) {
+	way, _ := systemdHost(t, "LoadState=masked\nActiveState=active\n")
+	s := detected(t, way)
+	for op, possible := range map[Operation]bool{Start: false, Restart: false, Bootstrap: false, Stop: true} {
+		if _, err := s.Steps(op); (err == nil) != possible {
+			t.Errorf("%s: %v", op, err)
+		}
+	}
+}
+
+func TestAServerThatSystemdIsAboutToStartIsNotStopped(t *testing.T) {
+	for sub, starting := range map[string]bool{"auto-restart": true, "start-pre": true, "start": true, "start-post": false} {
+		way, _ := systemdHost(t, unitIs("activating", sub, "success"))
+		var state State
+		detected(t, way).Complete(&state)
+		if server := state.Server.Value; server.Running != starting || server.Starting != starting {
+			t.Errorf("%s: %+v", sub, server)
+		}
 	}
 }

@@ -117,17 +117,17 @@ func TestASessionSaysWhyItFails(t *testing.T) {
 		"exec cat /dev/zero": func(err error) bool { return errors.Is(err, errLongAnswer) },
 		"echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255": IsUnreachable,
 	} {
-		if _, err := openSession(t, fakeHost(t, script), "db1").Link(t.Context(), "/"); !is(err) {
+		if _, err := openSession(t, Transport{Prefix: hostPrefix(t, script)}, "db1").Link(t.Context(), "/"); !is(err) {
 			t.Errorf("%s: %v", script, err)
 		}
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := openSession(t, fakeHost(t, "trap '' TERM; sleep 60"), "db1").Link(ctx, "/"); !errors.Is(err, ErrSilent) {
+	if _, err := openSession(t, Transport{Prefix: hostPrefix(t, "trap '' TERM; sleep 60")}, "db1").Link(ctx, "/"); !errors.Is(err, ErrSilent) {
 		t.Errorf("a host that hangs: %v", err)
 	}
 }
 
 func TestASessionThroughARealSSHServer(t *testing.T) {
-	sessionAnswersAndEnds(t, startSSHD(t).good("sudo", "-n"), "127.0.0.1")
+	sessionAnswersAndEnds(t, loginTo(startSSHD(t), "sudo", "-n"), "127.0.0.1")
 }

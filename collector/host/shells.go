@@ -36,7 +36,7 @@ type shellPool struct {
 type hostShells struct {
 	idle    chan *Session // has shellsPerHost entries while none is in use; nil stands for one that is not open
 	closing *time.Timer
-	builtIn atomic.Pointer[builtIn]
+	memo    atomic.Value
 	refused atomic.Bool // the host runs no shell, or ssh passes it no input
 }
 
@@ -62,6 +62,15 @@ func (p *shellPool) of(name string) *hostShells {
 		h.closing, p.hosts[name] = time.AfterFunc(shellIdle, h.closeIdle), h
 	}
 	return h
+}
+
+// Memo returns the place for one value about a host, which all users of the same shells share. Without shared shells,
+// each call returns an empty one.
+func (w Transport) Memo(name string) *atomic.Value {
+	if w.pool == nil {
+		return new(atomic.Value)
+	}
+	return &w.pool.of(name).memo
 }
 
 func (h *hostShells) closeIdle() {

@@ -1,8 +1,6 @@
 package host
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -10,23 +8,10 @@ import (
 	"time"
 )
 
-// loopbackSSH joins its arguments for a local shell, as ssh would, and counts logins. The script more runs at each
-// login.
-func loopbackSSH(t *testing.T, more string, behind ...string) (w Transport, logins func() int) {
+func loopbackSSH(t *testing.T, more string, behind ...string) (_ Transport, logins func() int) {
 	t.Helper()
-	dir := t.TempDir()
-	program := filepath.Join(dir, "bin", "ssh")
-	if err := os.Mkdir(filepath.Dir(program), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	script := "#!/bin/sh\necho login >>" + dir + "/logins\nshift\n" + more + "\nsh -c \"$*\"\n"
-	if err := os.WriteFile(program, []byte(script), 0o700); err != nil { //nolint:gosec // it is a program
-		t.Fatal(err)
-	}
-	return Transport{Prefix: append([]string{program, "{host}"}, behind...)}, func() int {
-		text, _ := os.ReadFile(filepath.Join(dir, "logins"))
-		return strings.Count(string(text), "login")
-	}
+	prefix, logins := loopbackPrefix(t, more, behind...)
+	return Transport{Prefix: prefix}, logins
 }
 
 // together runs the commands concurrently.
@@ -48,10 +33,6 @@ func together(t *testing.T, w Transport, commands ...[]string) (texts []string) 
 	all.Wait()
 	return texts
 }
-
-// noisy is a login with a banner, a greeting without a line end, a farewell, and another language.
-const noisy = `echo "Access denied to strangers" >&2; printf welcome; trap 'echo bye; echo bye >&2' EXIT
-export LC_ALL=POSIX`
 
 func TestACommandGivesTheSameWhateverTheLoginDoes(t *testing.T) {
 	questions := [][]string{

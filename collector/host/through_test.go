@@ -95,12 +95,3 @@ func TestALateCommandMayGoOnInASimulationToo(t *testing.T) {
 		t.Errorf("%+v", err)
 	}
 }
-
-func TestACommandThatNamesTheHostStaysInTheSimulation(t *testing.T) {
-	way := simulated(func([]string, io.Writer, io.Writer) int { return 0 })
-	step := Step{Command: Command{Argv: []string{"docker", "start", "{host}"}}, Local: true}
-	got, c, err := step.Route(way, "db1")
-	if err != nil || got.Through == nil || Line(c.Argv) != "docker start db1" {
-		t.Errorf("%+v %+v %v", got, c, err)
-	}
-}

@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/sudoers"
 	"github.com/galeratop/galeratop/collector/tunnel"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // The placeholders of a prefix.
@@ -159,6 +161,16 @@ func (w Transport) fill(word, name string, limit time.Duration) string {
 	return fill(strings.ReplaceAll(word, ContainerMark, w.Containers[name]), name, limit)
 }
 
+// Filled returns the command with the placeholders in its own words replaced. The name must have passed CheckName.
+func (c *Command) Filled(name string) Command {
+	filled := *c
+	filled.Argv = slices.Clone(c.Argv)
+	for i, word := range c.Argv {
+		filled.Argv[i] = fill(word, name, c.timeout())
+	}
+	return filled
+}
+
 func fill(word, name string, limit time.Duration) string {
 	seconds := strconv.FormatInt(max(1, int64((limit+time.Second-1)/time.Second)), 10)
 	return strings.ReplaceAll(strings.ReplaceAll(word, limitMark, seconds), hostMark, name)
@@ -217,4 +229,18 @@ func CheckName(name string) string {
 
 func isAlphanumeric(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
+}
+
+func hasHost(word string) bool { return strings.Contains(word, hostMark) }
+
+// admitsChange is for a command that names a host without going through the transport.
+func (w Transport) admitsChange(ctx context.Context, name string) error {
+	if w.Admit == nil {
+		return nil
+	}
+	_, err := w.Admit(access.WithIntent(ctx, true), name)
+	if e, ok := errors.AsType[*Error](err); ok && (e.Kind == BadName || e.Code == access.CodeOtherMachine) {
+		return err
+	}
+	return nil // such a command may work while the host cannot be reached
 }

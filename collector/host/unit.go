@@ -27,7 +27,8 @@ type Unit struct {
 	// Contained means that this is a container's, which cannot be changed but by creating the container anew.
 	Contained bool `json:"contained,omitempty"`
 
-	positionless bool // it starts a crashed server without recovering its position
+	// positionless means that it starts a crashed server without recovering its position.
+	positionless bool `json:"-"`
 }
 
 // Argument is an option on the server's command line.
@@ -96,16 +97,6 @@ func unitIn(text string) string {
 	return ""
 }
 
-// StartedUnit returns the unit that the configured start command names, or "".
-func StartedUnit(own map[Operation][]string) string {
-	words := own[Start]
-	at := slices.IndexFunc(words, func(word string) bool { return path.Base(word) == "systemctl" })
-	if at < 0 || len(words) < at+3 || !unitForm().MatchString(words[len(words)-1]) {
-		return ""
-	}
-	return words[len(words)-1]
-}
-
 // WithUnit adds the unit's server arguments to the facts, except those that BootstrapArgument reports.
 func (f Facts) WithUnit(u *Unit) Facts {
 	f.contained, f.Arguments = u.Contained, slices.Clip(f.Arguments)
@@ -130,8 +121,10 @@ func (f Facts) WithUnit(u *Unit) Facts {
 
 var showUnit = []string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,User,Environment,EnvironmentFiles,ExecStart"}
 
-// unitForm matches unit names that are safe as arguments.
 var unitForm = lazy.Regexp(`^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$`)
+
+// IsUnitName reports whether a word is the name of a unit, and safe as an argument.
+func IsUnitName(word string) bool { return unitForm().MatchString(word) }
 
 // ReadUnit asks a host's service manager what it would start the server with.
 func ReadUnit(ctx context.Context, w Transport, name string, facts Facts) Part[Unit] {
@@ -157,7 +150,7 @@ func (r *reader) hostUnit() Part[Unit] {
 	switch {
 	case names == nil:
 		return unknown[Unit]("the server type is not known")
-	case !unitForm().MatchString(names[0]):
+	case !IsUnitName(names[0]):
 		return unknown[Unit](quote(names[0]) + " is not the name of a unit")
 	}
 	text, err := r.run(append(slices.Clone(showUnit), names...)...)

@@ -3,6 +3,8 @@ package host
 import (
 	"path"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // bootstrapMarkers are the files, varying by package, in which galera_new_cluster passes its argument to the unit. They
@@ -64,7 +66,7 @@ func readEnvironment(env *environment, text, file string) {
 		name, value, is := strings.Cut(line, "=")
 		switch {
 		case line == "", strings.HasPrefix(line, "#"), strings.HasPrefix(line, ";"):
-		case is && variableName(strings.TrimSpace(name)):
+		case is && variableName().MatchString(strings.TrimSpace(name)):
 			last = &variable{strings.TrimSpace(name), unquoted(value), from, passing}
 			env.set(last)
 		case last != nil:
@@ -73,9 +75,7 @@ func readEnvironment(env *environment, text, file string) {
 	}
 }
 
-func variableName(name string) bool {
-	return name != "" && !strings.ContainsFunc(name, func(r rune) bool { return !isAlphanumeric(r) && r != '_' })
-}
+var variableName = lazy.Regexp(`^\w+$`)
 
 // unquoted strips quotes and backslashes.
 func unquoted(text string) string {

@@ -25,7 +25,7 @@ func showState(ctx context.Context, w Transport, name string, flavour model.Flav
 		return reading(slices.Concat([]string{"systemctl", "show", "--no-pager", properties, bootstrapUnit}, units[flavour])...)
 	}
 	full := show(fullState)
-	if unitForm().MatchString(own) {
+	if IsUnitName(own) {
 		full.Argv = append(full.Argv, own)
 	}
 	out, err := w.withoutSudo().Run(ctx, name, full)
@@ -35,45 +35,58 @@ func showState(ctx context.Context, w Transport, name string, flavour model.Flav
 	return w.Run(ctx, name, show(shortState))
 }
 
-// readUnits finds the server's unit and its state. own is the unit that a configured start names, or "".
-func (s *Service) readUnits(ctx context.Context, w Transport, name, own string) error {
-	out, err := showState(ctx, w, name, s.Flavour, own)
+// UnitState is what systemd says of the units that may run the server.
+type UnitState struct {
+	Name         string        // of the usual unit that the host has; "" if there is none
+	Active       bool          // that unit is neither inactive nor failed
+	Bootstrapped bool          // the server runs under PXC's bootstrap unit
+	Stopping     bool          // a shutdown is in progress
+	ScriptOnly   bool          // it is PXC without a bootstrap unit
+	Loaded       []string      // the units that the host has
+	Server       errorlog.Unit // the one that runs the server; zero if none is known to
+}
+
+// UnitState finds the server's unit and its state. customStart says that a start is configured, whose unit, if it names
+// one, is Facts.Unit.
+func (r *reader) UnitState(customStart bool) (s UnitState, _ error) {
+	own := r.facts.Unit
+	out, err := showState(r.ctx, r.transport, r.host, r.facts.Flavour, own)
 	if err != nil {
-		return err
+		return s, err
 	}
-	found := s.takeUnits(out)
+	found := s.takeUnits(out, r.facts.Flavour)
 	switch {
 	case s.Bootstrapped:
-		s.state = found.bootstrap
-	case unitForm().MatchString(own) && found.last.Sub != "":
-		s.state = found.last
-	case len(s.Custom[Start]) > 0: // no unit is known to run this server
-	case s.Unit != "":
-		s.state = found.usual
+		s.Server = found.bootstrap
+	case IsUnitName(own) && found.last.Sub != "":
+		s.Server = found.last
+	case customStart: // no unit is known to run this server
+	case s.Name != "":
+		s.Server = found.usual
 	default:
-		s.state = found.masked
+		s.Server = found.masked
 	}
-	return nil
+	return s, nil
 }
 
 // shownUnits are the units that may run the server. A configured one is shown last.
 type shownUnits struct{ usual, masked, bootstrap, last errorlog.Unit }
 
-func (s *Service) takeUnits(out *Output) (found shownUnits) {
+func (s *UnitState) takeUnits(out *Output, flavour model.Flavour) (found shownUnits) {
 	for block := range strings.SplitSeq(string(out.Stdout), "\n\n") { // one for each unit, with aliases resolved
 		u := parseUnit(properties(block))
-		active, ours := u.Active != "inactive" && u.Active != "failed", slices.Contains(units[s.Flavour], u.Name)
+		active, ours := u.Active != "inactive" && u.Active != "failed", slices.Contains(units[flavour], u.Name)
 		switch {
 		case u.Name+".service" == bootstrapUnit:
-			found.bootstrap, s.Bootstrapped = u, s.Flavour == model.FlavourPXC && active
-			s.scriptOnly = s.Flavour == model.FlavourPXC && u.Load == "not-found"
-		case ours && u.Load == "loaded" && (s.Unit == "" || (active && !s.unitActive)):
-			found.usual, s.Unit, s.unitActive = u, u.Name, active
+			found.bootstrap, s.Bootstrapped = u, flavour == model.FlavourPXC && active
+			s.ScriptOnly = flavour == model.FlavourPXC && u.Load == "not-found"
+		case ours && u.Load == "loaded" && (s.Name == "" || (active && !s.Active)):
+			found.usual, s.Name, s.Active = u, u.Name, active
 		case ours && u.Masked() && found.masked.Name == "":
 			found.masked = u
 		}
 		if u.Load == "loaded" {
-			s.loaded = append(s.loaded, u.Name)
+			s.Loaded = append(s.Loaded, u.Name)
 		}
 		found.last = u
 		s.Stopping = s.Stopping || u.Active == "deactivating"
@@ -114,45 +127,36 @@ func unitCommands(lines []string) (all []errorlog.UnitCommand) {
 
 // addUnitState adds the state of the unit to the evidence about a server that has no process.
 func (r *reader) addUnitState(h *errorlog.Host) {
-	s := Service{Flavour: r.facts.Flavour}
-	if r.fatalErr() != nil || s.readUnits(r.ctx, r.transport, r.host, r.facts.Unit) != nil {
+	if r.fatalErr() != nil {
+		return
+	}
+	s, err := r.UnitState(false)
+	if err != nil {
 		return
 	}
 	journal := ""
-	if s.state.Failed() {
-		journal, _ = r.run("journalctl", "--no-pager", "-o", "cat", "-n", "1000", "-u", cmp.Or(r.facts.Unit, s.unit()))
+	if s.Server.Failed() {
+		unit := cmp.Or(r.facts.Unit, s.Name, defaultUnit(r.facts.Flavour))
+		journal, _ = r.run("journalctl", "--no-pager", "-o", "cat", "-n", "1000", "-u", unit)
 	}
-	h.AddUnit(s.state, journal)
+	h.AddUnit(s.Server, journal)
 }
 
-// Complete adds to an inspection what only the unit tells: a server that systemd is about to start is not a stopped one.
-// Inspect cannot do that, since it also serves the unit's own ExecStartPre.
-func (s *Service) Complete(state *State) {
-	byUnit := len(s.Custom[Start]) == 0 || StartedUnit(s.Custom) != ""
-	s.positionless = byUnit && state.Unit.Value.positionless && s.Flavour == model.FlavourMariaDB
-	s.held = state.Hold
-	if s.state.Masked() && !state.Bootstraps.Known() {
-		state.Bootstraps.Unknown = s.whyMasked()
-	}
-	if !s.state.Starting() || !state.Server.Known() {
-		return
-	}
-	server := &state.Server.Value
-	server.Starting = true
-	if !server.Running {
-		server.Running, server.Awaited, server.PID = true, true, "1 (systemd, about to start it)"
-	}
+// units lists each flavour's unit names, the most common first.
+var units = map[model.Flavour][]string{
+	model.FlavourMariaDB: {"mariadb", "mysql", "mysqld"},
+	model.FlavourPXC:     {"mysql", "mysqld"},
+	model.FlavourMySQL:   {"mysqld", "mysql"},
 }
 
-func (s *Service) whyMasked() string {
-	return "its unit is masked; find out why, then run systemctl unmask " + s.state.Name + " on its host"
-}
+// bootstrapUnit runs the first node of a PXC cluster until that server stops. Restarting it bootstraps again, and
+// stopping the normal unit does nothing.
+const bootstrapUnit = "mysql@bootstrap.service"
 
-// withReset puts reset-failed before the steps that start a failed unit, which may have reached its start limit.
-func (s *Service) withReset(op Operation, steps []Step) []Step {
-	if !s.state.Failed() || op != Start && op != Bootstrap {
-		return steps
+// defaultUnit returns the most common unit name, or "" for an unknown flavour.
+func defaultUnit(f model.Flavour) string {
+	if known := units[f]; known != nil {
+		return known[0]
 	}
-	reset := Step{Command: Command{Argv: []string{"systemctl", "reset-failed", s.unit()}}, optional: true}
-	return append([]Step{reset}, steps...)
+	return ""
 }

@@ -8,13 +8,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// shownByMariaDB is what systemd 252 shows of the unit in MariaDB 10.11's package, for
-// printf.
-const shownByMariaDB = `Id=mariadb.service\nLoadState=loaded\nUser=mysql\nEnvironment=\nEnvironmentFiles=/run/mariadb-wsrep-new-cluster (ignore_errors=yes)\n` +
-	`ExecStart={ path=/bin/sh ; argv[]=/bin/sh -c set -f; [ ! -e /usr/bin/galera_recovery ] && VAR= ||   VAR=/usr/bin/galera_recovery; [ $? -eq 0 ] || exit 1;   ` +
-	`exec /usr/sbin/mariadbd $MYSQLD_OPTS $_WSREP_NEW_CLUSTER $VAR ; ignore_errors=no ; start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }\n` +
-	`\nId=mysql.service\nLoadState=not-found\nEnvironment=\n`
-
 // unitHost is a host with one file in a directory, and its unit changed.
 func unitHost(t *testing.T, file, text, old, with string) Transport {
 	t.Helper()
@@ -127,17 +120,6 @@ func TestTheUnitOfAProcessIsFoundInItsControlGroups(t *testing.T) {
 	} {
 		if got := unitIn(text); got != want {
 			t.Errorf("%q: %q", text, got)
-		}
-	}
-}
-
-func TestTheUnitIsKnownFromTheConfiguredStart(t *testing.T) {
-	for command, want := range map[string]string{
-		"": "", "systemctl start mariadb@shop": "mariadb@shop", "/usr/bin/sudo systemctl --quiet start mysqld": "mysqld",
-		"docker start {host}": "", "systemctl start mariadb@{host}": "", "systemctl start": "",
-	} {
-		if got := StartedUnit(map[Operation][]string{Start: strings.Fields(command)}); got != want {
-			t.Errorf("%q: %q", command, got)
 		}
 	}
 }

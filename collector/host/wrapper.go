@@ -50,3 +50,10 @@ func (w Transport) measureWrapper(ctx context.Context, name string, argv []strin
 		}
 	}
 }
+
+// CheckArgs returns why the prefix cannot pass these arguments on safely, or "".
+func (w Transport) CheckArgs(ctx context.Context, name string, argv []string) string {
+	w.measureWrapper(ctx, name, argv)
+	_, why := w.escape(name, argv)
+	return why
+}

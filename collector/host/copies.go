@@ -1,0 +1,122 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A copy is a sibling of the data directory. What the server keeps elsewhere goes to a second one, with its whole path.
+const (
+	copyMark        = ".galeratop-"
+	stampLayout     = "20060102T150405Z"
+	elsewhereSuffix = ".elsewhere"
+	// copyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
+	copyDirSuffix = ".galeratop-copies"
+)
+
+var copyForm = regexp.MustCompile(`^(/.+)\.galeratop-(\d{8}T\d{6}Z)(\.elsewhere.*)?$`)
+
+// CopyPath returns where Copy puts the data.
+func (d *Data) CopyPath(stamp string) string {
+	if volume := d.copyVolume(stamp); volume != "" {
+		return "the new volume " + volume
+	}
+	return cmp.Or(d.Reusable, d.copyStem()+copyMark+stamp)
+}
+
+// NewCopy returns the directory of a new copy, and as NAME:PATH the volume that it needs, if any.
+func (d *Data) NewCopy(stamp string) (dir, volume string) {
+	dir = d.copyStem() + copyMark + stamp
+	if name := d.copyVolume(stamp); name != "" {
+		volume = name + ":" + dir
+	}
+	return dir, volume
+}
+
+// copyVolume returns the name of the volume that a copy goes to if its place would be lost with the helper, or "".
+func (d *Data) copyVolume(stamp string) string {
+	if d.Container == "" {
+		return ""
+	}
+	return d.Container + ".galeratop-" + stamp
+}
+
+// firstDifference returns a file of the data that is not the same in a copy, or "". cp sets the time of a file last, so
+// one with the size and time of the original is complete, and up to date.
+func (r *reader) firstDifference(files listing, elsewhere []string, copyDir string) (string, error) {
+	copied, err := r.listData(copyDir)
+	if differs := files.firstNotIn(copied); err != nil || differs != "" || len(elsewhere) == 0 {
+		return strings.TrimPrefix(differs, "/"), err
+	}
+	if files, err = r.list(r.facts.account(), "", elsewhere...); err != nil {
+		return "", err
+	}
+	copied, err = r.list(r.facts.account(), copyDir+elsewhereSuffix, copyDir+elsewhereSuffix)
+	return files.firstNotIn(copied), err
+}
+
+// copies returns the copies beside a data directory, the oldest first, and whether a link there leads to others.
+func (r *reader) copies(dir string) (all []string, linked bool, err error) {
+	names, err := r.exec(Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
+	for name := range strings.SplitSeq(names, "\n") {
+		if found := copyForm.FindStringSubmatch(path.Join(path.Dir(dir), name)); found != nil && found[1] == dir {
+			all = append(all, found[0])
+		}
+		linked = linked || name == path.Base(dir)+copyDirSuffix
+	}
+	slices.Sort(all)
+	return all, linked, err
+}
+
+// KeptCopies returns the copies beside Facts.DataDir, and in the last Facts.CopyDir. Their paths need no quoting.
+func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]string, error) {
+	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	resolved, err := r.run("readlink", "-f", path.Clean(facts.DataDir))
+	if err != nil {
+		return nil, err
+	}
+	dir := strings.TrimSpace(resolved)
+	all, linked, err := r.copies(dir)
+	if linked {
+		others, _, _ := r.copies(path.Join(dir+copyDirSuffix, path.Base(dir))) // that disk may be gone
+		all = append(all, others...)
+	}
+	return slices.DeleteFunc(all, func(dir string) bool { return !dirForm.MatchString(dir) }), err
+}
+
+// newestCopyWith returns the newest copy if it has these files and those elsewhere as they are now, and else "".
+func (r *reader) newestCopyWith(d *Data, files listing) string {
+	if len(d.Copies) == 0 || d.Container != "" {
+		return ""
+	}
+	newest := strings.TrimSuffix(d.Copies[len(d.Copies)-1], elsewhereSuffix)
+	if differs, err := r.firstDifference(files, d.Elsewhere, newest); err != nil || differs != "" {
+		return ""
+	}
+	return newest
+}
+
+// parseCopy reads the command line of a process that makes a copy. That goes on when the console that has begun it
+// ends, and its lock with it. The holder is zero for any other process.
+func parseCopy(pid string, args []string) (dir string, h Holder) {
+	if !slices.Contains(args, "-a") {
+		return "", Holder{}
+	}
+	found := copyForm.FindStringSubmatch(args[len(args)-1])
+	if found == nil {
+		return "", Holder{}
+	}
+	since, _ := time.Parse(stampLayout, found[2])
+	if dir = found[1]; found[3] == "" && path.IsAbs(args[len(args)-2]) { // the copy may be on another disk
+		dir = args[len(args)-2]
+	}
+	if slices.Contains(args, "-n") { // a move copies entries of the directory
+		dir = path.Dir(dir)
+	}
+	return dir, Holder{Who: "process " + pid, What: "a copy of the data", Since: since}
+}
