@@ -17,7 +17,8 @@ import (
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/collector/catalog"
 	"github.com/galeratop/galeratop/collector/ddlimpact"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
@@ -58,9 +59,9 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 			out = append(out, nodes.Plan(s.Snapshot, session, n.ID, id, value, s.readings...))
 		}
 	case slices.ContainsFunc(service.Actions(), func(a actions.NodeAction) bool { return a.ID == id }):
-		hosts := &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}
+		hosts := &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}
 		for _, r := range s.readings {
-			r.Service.Custom = map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}
+			r.Service.Custom = map[operations.Operation][]string{operations.Upgrade: {"upgrade-it"}}
 		}
 		for _, copied := range []bool{false, true} {
 			order := actions.HostOrder{ID: id, Node: n.ID, Hosts: hosts, Readings: s.readings, Copied: copied}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -55,7 +56,7 @@ func runningHost(n *model.Node) *inventory.Reading {
 	state.Grastate.Value = &host.Grastate{Position: host.Position{UUID: n.Status().ClusterStateUUID, Seqno: -1}}
 	state.Options.Value.Values = map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "wsrep_cluster_name": "shop"}
 	state.Data.Value = host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 1 << 30, ParentDisk: disk}
-	service := &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Unit: "mariadb"}
+	service := &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Unit: "mariadb"}
 	return &inventory.Reading{Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB, Service: service, State: state}
 }
 

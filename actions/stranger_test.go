@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
 
 // A member may announce any address and any name: the address of this machine, the name of db2.
 func TestNoCommandIsRunForAMemberThatWasNotAccepted(t *testing.T) {
-	for name, way := range map[string]host.Transport{
+	for name, way := range map[string]transport.Transport{
 		"by a way to each host": {Prefix: []string{"sh", "-c", "touch " + t.TempDir() + "/owned; exit 1", "{host}"}},
 		"here":                  {Prefix: []string{}},
 	} {

@@ -12,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
@@ -39,7 +41,7 @@ func hostReading(w *world, id string, runs bool) *inventory.Reading {
 	s := w.Next()
 	n := s.Node(id)
 	r := &inventory.Reading{
-		Node: id, At: s.At, Flavour: model.FlavourMariaDB, Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Unit: "mariadb"},
+		Node: id, At: s.At, Flavour: model.FlavourMariaDB, Service: &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Unit: "mariadb"},
 		State: &host.State{
 			DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 			Server:   host.Part[host.Server]{Value: host.Server{Running: runs, PID: "4711"}},
@@ -59,7 +61,7 @@ func hostReading(w *world, id string, runs bool) *inventory.Reading {
 // withHosts runs a test on a console with host access and db2 selected.
 func withHosts(t *testing.T, w *world, opt console.Options, width, height int, test func(*screen, *fakeRunner)) {
 	t.Helper()
-	r := &fakeRunner{hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
+	r := &fakeRunner{hosts: inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}}
 	r.order = func(node string, all bool) (actions.HostOrder, error) {
 		o := actions.HostOrder{Node: node, Hosts: &r.hosts, Readings: []*inventory.Reading{hostReading(stoppedDB2(), node, node != "db2")}}
 		for _, other := range []string{"db1", "db2", "db3"} {

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -69,7 +69,7 @@ func onSmallScreen(t *testing.T, scenario string) (*labScreen, *demo.Cluster) {
 	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Scenario: scenario})
 	actiontest.Must(t, err)
 	t.Cleanup(func() { _ = sim.Close() })
-	transport := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+	transport := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
 	opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
 	hosts := inventory.Hosts{Transport: transport, Name: sim.HostOf}
 	s := onScreen(t, 80, 24, t.TempDir()+"/audit.jsonl", sim.Addresses(), sim.Driver, hosts, opt)

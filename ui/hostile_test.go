@@ -19,7 +19,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/record"
@@ -104,7 +104,7 @@ func (r spoiledSources) Explain(ctx context.Context, at string, s *model.Server,
 }
 
 func (spoiledSources) Hosts() *inventory.Hosts {
-	return &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}
+	return &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}
 }
 
 func (r spoiledSources) Start(context.Context, *actions.Plan) console.Job {

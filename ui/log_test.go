@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -79,7 +80,7 @@ func (h *loggingHost) run(_ context.Context, _ string, argv []string, out, errs 
 }
 
 func (h *loggingHost) options() console.Options {
-	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: h.run}
+	way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: h.run}
 	return console.Options{ReadOnly: true, FollowLog: func(ctx context.Context, n *model.Node) (*host.Follower, error) {
 		return host.Follow(ctx, way, n.Name, host.Facts{LogError: "/var/log/mysql/error.log"})
 	}}

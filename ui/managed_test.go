@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -18,7 +19,7 @@ func electionMove(m model.Manager, member string, records ...model.ManagerRecord
 	const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 	e := &recovery.Evidence{
 		Snapshot: &model.Snapshot{}, Readings: map[string]*inventory.Reading{},
-		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
+		Hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}},
 	}
 	for i, record := range records {
 		own, name := m, fmt.Sprint(member, i)

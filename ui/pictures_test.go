@@ -14,7 +14,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
@@ -63,7 +63,7 @@ func onDemo(t *testing.T, scenario string, width, height int, output io.Writer) 
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = sim.Close() })
-	hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	inspector := inspect.NewInspector(sim.Driver)
 	inspector.ExplainDriver = sim.ExplainDriver
 	opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Inspector: inspector, Output: output}

@@ -23,7 +23,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -77,7 +77,7 @@ func playScenario(t *testing.T, name string, seed uint64) (all []*model.Snapshot
 			t.Fatal(err)
 		}
 		defer func() { _ = sim.Close() }()
-		hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+		hosts := inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		c := collector.New(collector.Options{Seeds: sim.Addresses(), Driver: sim.Driver, Log: hosts.Log, Resolve: demo.NoSuchHost})
 		go c.Run(ctx)
 		for s := range c.Snapshots() {

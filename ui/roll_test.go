@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -93,7 +93,7 @@ var byIST = steps.Turn{Name: "db3", State: steps.Finished, Text: "done, by IST"}
 func withRolling(t *testing.T, opt console.Options, m *steps.Move, width, height int, test func(*screen, *fakeRoller)) {
 	t.Helper()
 	r := &fakeRoller{fakeGuide: fakeGuide{move: m, then: drains("db3")}}
-	opt.FakeRunner, opt.Rolling = &fakeRunner{hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}, r
+	opt.FakeRunner, opt.Rolling = &fakeRunner{hosts: inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}}, r
 	watch(t, writers(), opt, width, height, func(s *screen) {
 		openRolling(s.Tick(3))
 		test(s, r)
@@ -188,7 +188,7 @@ func TestARollingRestartContinuesInTheBackground(t *testing.T) {
 
 func TestAnUnfinishedRollingRestartIsOfferedAndNeverStartsByItself(t *testing.T) {
 	r := &fakeRoller{fakeGuide: fakeGuide{move: offered("Go on? Drain db2")}, open: &actions.Procedure{}}
-	opt := console.Options{Rolling: r, FakeRunner: &fakeRunner{hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}}
+	opt := console.Options{Rolling: r, FakeRunner: &fakeRunner{hosts: inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}}}
 	watch(t, writers(), opt, 120, 40, func(s *screen) {
 		s.Tick(3).Notice().Has("a rolling restart is unfinished", ":rolling restart")
 		openRolling(s).Has("not being run from here", "Type shop-prod or abort and Enter").Tick(5)

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -183,7 +183,7 @@ func onSimulatedHosts(t *testing.T, opt console.Options) (*labScreen, *demo.Clus
 	}
 	t.Cleanup(func() { _ = sim.Close() })
 	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
-	hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	return onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced"), sim
 }
 

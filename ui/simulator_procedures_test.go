@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -32,7 +32,7 @@ func onIncident(t *testing.T, opt console.Options, happens ...demo.Action) (*lab
 	}
 	t.Cleanup(func() { _ = sim.Close() })
 	opt.Interval, opt.Cluster, opt.Output = 200*time.Millisecond, "shop-prod", io.Discard
-	hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	s := onHosts(t, sim.Addresses()[:1], sim.Driver, hosts, opt).shows("3 of 3 nodes Synced")
 	for _, a := range happens {
 		if err := sim.Do(a); err != nil {
@@ -234,7 +234,7 @@ func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) in
 		}
 		return sim.RunOnHost(ctx, name, argv, stdout, stderr)
 	}
-	return inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: sim.HostOf}
+	return inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: sim.HostOf}
 }
 
 // TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard lets the first

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -85,8 +86,8 @@ func (a *Assistant) closesASide(s *model.Snapshot) bool {
 // wasCutShort reports whether a host did not answer during a part of its reading.
 func wasCutShort(r *inventory.Reading) bool {
 	return slices.ContainsFunc([]error{r.Err, r.ServiceErr}, func(err error) bool {
-		failure, ok := errors.AsType[*host.Error](err)
-		return ok && failure.Code == "" && (failure.Kind == host.Unreachable || failure.Kind == host.TimeOut)
+		failure, ok := errors.AsType[*transport.Error](err)
+		return ok && failure.Code == "" && (failure.Kind == transport.Unreachable || failure.Kind == transport.TimeOut)
 	})
 }
 

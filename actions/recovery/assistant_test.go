@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model/galera"
@@ -29,7 +30,7 @@ func newAssistant(t *testing.T, w fixture, path string) *Assistant {
 	galera.Complete(w.Snapshot)
 	w.Snapshot.Findings = findings
 	clock := func() time.Time { return noon }
-	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: noRoute}
+	way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: noRoute}
 	hosts := inventory.Hosts{Transport: way}
 	book := splitbrain.New(path)
 	for id, l := range w.Logs {

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -227,7 +228,7 @@ func (n *node) accessCode() string {
 	if n.reading == nil {
 		return ""
 	}
-	if e, ok := errors.AsType[*host.Error](cmp.Or(n.reading.Err, n.reading.InstalledErr)); ok {
+	if e, ok := errors.AsType[*transport.Error](cmp.Or(n.reading.Err, n.reading.InstalledErr)); ok {
 		return e.Code
 	}
 	return ""

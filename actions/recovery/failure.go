@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/errorlog"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -21,11 +21,11 @@ func commandsFor(n *node, cause string) []string {
 		if user == "" || user == "root" { // root owns the directory too
 			user = "mysql"
 		}
-		find := host.Line([]string{"find", dir, "!", "-user", user})
-		chown := host.Line([]string{"chown", "-R", user + ":", dir})
+		find := transport.Line([]string{"find", dir, "!", "-user", user})
+		chown := transport.Line([]string{"chown", "-R", user + ":", dir})
 		return []string{"To list the files of other users, run as root: " + find, "To change their owner, run: " + chown}
 	case errorlog.CauseLocked:
-		fuser := host.Line([]string{"fuser", "-v", dir + "/ibdata1"})
+		fuser := transport.Line([]string{"fuser", "-v", dir + "/ibdata1"})
 		return []string{"To find the other server, run as root: " + fuser}
 	}
 	return nil
@@ -74,8 +74,8 @@ func refuseFailedCommand(n *node, found []*node) *steps.Move {
 	if n.reading == nil {
 		return nil
 	}
-	e, ok := errors.AsType[*host.Error](n.reading.Err)
-	if !ok || (e.Kind != host.Failed && e.Kind != host.Denied) {
+	e, ok := errors.AsType[*transport.Error](n.reading.Err)
+	if !ok || (e.Kind != transport.Failed && e.Kind != transport.Denied) {
 		return nil
 	}
 	m := refuse("command-failed", "Fix what fails on the host of "+n.Name,
@@ -98,5 +98,5 @@ func (n *node) unusable() string {
 // mayBeBroken reports whether a start failed, possibly on corrupt data, and the data has not been checked since.
 func (n *node) mayBeBroken() bool {
 	r, f := n.reading, &n.reading.State.Failed.Value
-	return f.Text != "" && (f.Cause == host.CauseCorrupt || f.Cause == "") && r.Recovered == nil && r.Broken == ""
+	return f.Text != "" && (f.Cause == errorlog.CauseCorrupt || f.Cause == "") && r.Recovered == nil && r.Broken == ""
 }

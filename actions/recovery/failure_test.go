@@ -5,21 +5,24 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 	for _, c := range []struct {
-		cause  host.Cause
+		cause  transport.Cause
 		begins string
 		words  []string
 	}{
-		{host.CauseOwner, asksMended, []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
-		{host.CausePort, asksMended, []string{"ss -ltnp"}},
-		{host.CauseAlone, "stopped act start db3: IST", []string{"it says why"}},
+		{errorlog.CauseOwner, asksMended, []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
+		{errorlog.CausePort, asksMended, []string{"ss -ltnp"}},
+		{model.CauseAlone, "stopped act start db3: IST", []string{"it says why"}},
 		{"", asksMended, []string{"it says why", quoted(waySST)}},
-		{host.CauseCorrupt, "stopped ask", []string{"it says why"}},
+		{errorlog.CauseCorrupt, "stopped ask", []string{"it says why"}},
 	} {
 		w := oneStopped()
 		w.read(3, 900).State.Failed.Value = host.Failure{At: "2026-11-23 11:59:00", Text: "it says why", Cause: c.cause}
@@ -30,7 +33,7 @@ func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 func TestANodeThatCannotRecoverItsPositionIsNotDead(t *testing.T) {
 	w := allCrashed()
 	r := w.read(2, -1)
-	r.StartFailure = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
+	r.StartFailure = &host.Failure{Text: "it says why", Cause: errorlog.CauseOwner}
 	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why",
 		"chown", checkAgain)
 }
@@ -40,7 +43,7 @@ func TestAServerThatCannotStartDoesNotBlockOthers(t *testing.T) {
 	w.gone(2)
 	w.view(1)
 	w.read(3, 900)
-	w.read(2, 900).StartFailure = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
+	w.read(2, 900).StartFailure = &host.Failure{Text: "it says why", Cause: errorlog.CauseOwner}
 	expect(t, "the other", w.next(), "stopped act start db3")
 }
 
@@ -64,11 +67,11 @@ func TestANodeWithAnotherClusterNameIsNotStarted(t *testing.T) {
 }
 
 func TestOnlyAHostThatIsNotReachedMayBeLost(t *testing.T) {
-	for kind, want := range map[host.Kind]string{
-		host.Unreachable: "declare-lost", host.Denied: "no-access", host.Failed: "command-failed",
+	for kind, want := range map[transport.Kind]string{
+		transport.Unreachable: "declare-lost", transport.Denied: "no-access", transport.Failed: "command-failed",
 	} {
 		w := allCrashed()
-		w.read(2, -1).Err = fmt.Errorf("no position: %w", &host.Error{Kind: kind, Begun: kind == host.Failed})
+		w.read(2, -1).Err = fmt.Errorf("no position: %w", &transport.Error{Kind: kind, Begun: kind == transport.Failed})
 		if m := w.next(); m.Code != want {
 			t.Errorf("%s: %s", kind, m.Code)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
@@ -59,7 +60,7 @@ func newFixture(n int) fixture {
 	}
 	t := fixture{&Evidence{
 		Snapshot: s, Session: actions.Session{Cluster: "shop"}, Readings: map[string]*inventory.Reading{},
-		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
+		Hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}},
 	}}
 	var members []model.Member
 	for i := range n {

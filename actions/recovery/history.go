@@ -123,7 +123,7 @@ func (w *world) isEarlierPoint(c, founder candidate) bool {
 // announceNote says so if a move gives nodes up, which is then written to the hosts.
 func (w *world) announceNote(m *steps.Move) {
 	givesUp := asksForSide(m) || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
-	if givesUp && w.hasHostAccess() && w.Hosts.Transport.TakesNotes() {
+	if givesUp && w.hasHostAccess() && host.TakesNotes(w.Hosts.Transport) {
 		m.Will = append(m.Will, hostnotes.File+" on the hosts tells colleagues which nodes are given up.")
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model/access"
 )
@@ -34,7 +34,7 @@ func TestAMemberOfTheLiveViewIsNeverDead(t *testing.T) {
 		for _, code := range []string{"", access.CodeLoginRefused, access.CodeOtherMachine} {
 			for _, typed := range [][]string{nil, {"db2 is dead", "db3 is dead"}} {
 				f := withoutSSH(members...)
-				f.Readings["db2:3306"].Err = &host.Error{Code: code}
+				f.Readings["db2:3306"].Err = &transport.Error{Code: code}
 				f.declare(typed...)
 				m := f.next()
 				expect(t, name, m, "silent refused: member-unread (db2)", "host_names", "--ssh")
@@ -78,6 +78,6 @@ func TestNoPlanTakesAMemberOfTheLiveViewForDead(t *testing.T) {
 func TestAHostThatIsAnotherMachineIsNotLost(t *testing.T) {
 	f := allCrashed()
 	f.unreadable(3)
-	f.Readings["db3:3306"].Err = &host.Error{Kind: host.Unreachable, Code: access.CodeOtherMachine, Text: "it says why"}
+	f.Readings["db3:3306"].Err = &transport.Error{Kind: transport.Unreachable, Code: access.CodeOtherMachine, Text: "it says why"}
 	expect(t, "", f.next(), "full-crash refused words db3 is dead: no-access (db3)", "it says why")
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -99,9 +101,9 @@ func TestSuspendedPacemakerStillDoesTheBootstrap(t *testing.T) {
 	f.crashed(3, 11)
 	f.tells(t, "full-crash refused: election-held-up (db2)", task(playbook.Force, 2), task(playbook.Resume, 1))
 
-	f.Hosts.Custom = map[host.Operation][]string{host.Bootstrap: {"start-first"}}
+	f.Hosts.Custom = map[operations.Operation][]string{operations.Bootstrap: {"start-first"}}
 	for _, r := range f.Readings {
-		r.Service = &host.Service{Custom: f.Hosts.Custom}
+		r.Service = &operations.Service{Custom: f.Hosts.Custom}
 	}
 	f.crashed(1, 10).Service, f.crashed(2, 12).Service = f.Readings["db3:3306"].Service, f.Readings["db3:3306"].Service
 	f.tells(t, "full-crash act mark-bootstrap db2")
@@ -272,7 +274,7 @@ func TestAWaitingPodOfPerconasOperatorTellsItsPosition(t *testing.T) {
 func TestTheOutputOfPodsIsReadWithTheirHosts(t *testing.T) {
 	f := crashedUnder(model.ManagerPerconaOperator, -1, -1, -1)
 	f.Hosts.Manager = func(_ context.Context, n *model.Node) *model.Manager { return n.Manager }
-	f.Hosts.Transport = host.Transport{
+	f.Hosts.Transport = transport.Transport{
 		Prefix: []string{"kubectl", "exec", "{host}", "-c", "pxc", "--"},
 		Through: func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
 			pod := slices.IndexFunc(argv, func(word string) bool { return strings.HasPrefix(word, "db") })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
@@ -147,11 +148,11 @@ func TestASingleNode(t *testing.T) {
 		}, "hung watch: unresponsive (db3)", []string{"restart policy"}},
 		{"its server runs and does not answer", oneStopped(), func(t fixture) { t.running(3) }, "hung watch: unresponsive (db3)", []string{"keeps its port closed", "instead hung act service-stop db3"}},
 		{"and was told to stop by somebody", oneStopped(), func(t fixture) {
-			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
+			t.running(3).Service = &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Stopping: true}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: shutting-down (db3)", []string{"has not exited", "instead hung act service-kill db3"}},
 		{"and ignores a stop, without systemd", oneStopped(), func(t fixture) {
-			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: ownCommands}
+			t.running(3).Service = &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.NoInit, Custom: ownCommands}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.IgnoredStop = map[string]bool{"db3:3306": true}
 		}, "hung watch: shutting-down (db3)", []string{"has not exited", "instead hung act service-kill db3"}},
@@ -162,7 +163,7 @@ func TestASingleNode(t *testing.T) {
 		{"it is frozen, where nothing would continue it", oneStopped(), func(t fixture) {
 			r := t.running(3)
 			r.State.Server.Value.Frozen = true
-			r.Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: ownCommands}
+			r.Service = &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.NoInit, Custom: ownCommands}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: unresponsive (db3)", []string{"kill -CONT 4711", "instead hung act service-kill db3"}},
 		{"its host cannot be read", oneStopped(), func(t fixture) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
@@ -196,7 +197,7 @@ func TestEverySituationHasAName(t *testing.T) {
 	}
 }
 
-var ownCommands = map[host.Operation][]string{host.Kill: {"end-it"}, host.Start: {"start-it"}}
+var ownCommands = map[operations.Operation][]string{operations.Kill: {"end-it"}, operations.Start: {"start-it"}}
 
 func TestARejoinEndsWithForgettingTheEviction(t *testing.T) {
 	w := newFixture(3)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -260,7 +260,7 @@ func (a *reach) askUnreadable(n *node, found []*node, means, risk string) *steps
 
 // hasContainer reports whether a runtime has shown the node's container. In a crash loop, commands in it still fail.
 func hasContainer(r *inventory.Reading) bool {
-	return r.ServiceErr == nil && r.Service != nil && r.Service.Init == host.NoInit
+	return r.ServiceErr == nil && r.Service != nil && r.Service.Init == operations.NoInit
 }
 
 // hindered handles a failure of galeratop's own, which says nothing about any node.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
@@ -24,7 +24,7 @@ func TestNoBootstrapIsPlannedOrPrintedForAPartOfTheCluster(t *testing.T) {
 	failing := func(code string) func(fixture) {
 		return func(f fixture) {
 			f.unreadable(3)
-			f.Readings["db3:3306"].Err = &host.Error{Code: code}
+			f.Readings["db3:3306"].Err = &transport.Error{Code: code}
 		}
 	}
 	for _, c := range []struct {

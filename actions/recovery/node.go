@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/recovery/decide"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
@@ -73,7 +73,7 @@ func (n *node) stopping() bool {
 	if n.state != unresponsive || n.reading.Service == nil {
 		return false
 	}
-	return n.reading.Service.Stopping || n.ignoredStop && n.reading.Service.Init != host.Systemd
+	return n.reading.Service.Stopping || n.ignoredStop && n.reading.Service.Init != operations.Systemd
 }
 
 // needsKill reports whether a running node ignores a normal stop: it was already told to, or is frozen. systemd resumes
@@ -85,7 +85,7 @@ func (n *node) needsKill() bool {
 	if n.state != unresponsive || n.reading.Service == nil {
 		return false
 	}
-	return n.stopping() || (n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen)
+	return n.stopping() || (n.reading.Service.Init != operations.Systemd && n.reading.State.Server.Value.Frozen)
 }
 
 // classify determines the state of a node.

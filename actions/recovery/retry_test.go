@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -92,10 +93,10 @@ func TestARememberedCauseHoldsUntilTheHostRefutesIt(t *testing.T) {
 	measured := model.Outage{Cause: model.CauseSpace, Witness: "db3", File: "df of the data directory"}
 	for name, c := range map[string]struct {
 		remembered model.Outage
-		now        host.Cause
+		now        transport.Cause
 		want       string
 	}{
-		"the port is still taken":     {logged, host.CausePort, errorlog.CausePort},
+		"the port is still taken":     {logged, errorlog.CausePort, errorlog.CausePort},
 		"the port is free":            {logged, model.CauseGone, model.CauseGone},
 		"it looked free at that time": {struckAgain, model.CauseGone, errorlog.CausePort},
 		"the disk has room":           {measured, "", model.CauseGone},

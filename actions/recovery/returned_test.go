@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -30,8 +31,8 @@ func returned() fixture {
 	f.status(1, "wsrep_gcomm_uuid", survivorUUID, "wsrep_cluster_size", "2",
 		"wsrep_incoming_addresses", "db1:3306,unspecified")
 	r := f.running(2)
-	r.Service = &host.Service{Init: host.NoInit, Custom: map[host.Operation][]string{
-		host.Start: {"start"}, host.Stop: {"stop"}, host.Kill: {"kill"},
+	r.Service = &operations.Service{Init: operations.NoInit, Custom: map[operations.Operation][]string{
+		operations.Start: {"start"}, operations.Stop: {"stop"}, operations.Kill: {"kill"},
 	}}
 	r.State.Gvwstate.Value = &host.Gvwstate{Members: []string{survivorUUID, returnedUUID}}
 	r.State.Log.Value.Lines = waitingLog(998, survivorUUID)

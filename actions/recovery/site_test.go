@@ -9,6 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
@@ -59,8 +61,8 @@ func TestTheChoiceOfASideClosesTheOtherBeforeAnyHostIsRead(t *testing.T) {
 	}
 	expect(t, "then the host", w.next(), "split-brain ask read")
 
-	w.running(1).ServiceErr = &host.Error{Host: "db1", Kind: host.Unreachable, Text: "the connection has timed out"}
-	w.Readings["db1:3306"].Service = &host.Service{}
+	w.running(1).ServiceErr = &transport.Error{Host: "db1", Kind: transport.Unreachable, Text: "the connection has timed out"}
+	w.Readings["db1:3306"].Service = &operations.Service{}
 	expect(t, "a silent host is waited for", w.next(), "split-brain watch: host-silent")
 }
 

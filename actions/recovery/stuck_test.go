@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -86,7 +87,7 @@ func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
 	w := oneStopped()
 	w.status(1, "wsrep_local_state", "2")
 	w.running(1)
-	w.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
+	w.running(3).Service = &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Stopping: true}
 	w.node(3).Sample.At = noon.Add(-time.Minute)
 	galera.Complete(w.Snapshot)
 	w.Snapshot.Transfers = []model.Transfer{{Donor: "db1", DonorID: "db1:3306", Joiner: "db3", JoinerID: "db3:3306", Kind: model.SST, Since: noon.Add(-5 * time.Minute)}}

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -45,8 +46,8 @@ type Assistant struct {
 	mended    string               // see View
 	declared  []string             // likewise
 	watch     stopwatch
-	claims    []*host.Lock // held on the hosts while it leads
-	unshared  atomic.Bool  // no host has taken the last note
+	claims    []*operations.Lock // held on the hosts while it leads
+	unshared  atomic.Bool        // no host has taken the last note
 }
 
 const (
@@ -380,7 +381,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	a.dropCache()
 	a.ran = true
 	run := a.Runner.Start(ctx, m.Plan)
-	if a.proc != nil && a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
+	if a.proc != nil && a.Hosts.Known() && host.TakesNotes(a.Hosts.Transport) {
 		proc := *a.proc
 		safe.Go(func() { a.shareRun(ctx, proc) })
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -82,7 +83,7 @@ func TestTheHostOfAStoppedNodeIsPolledCheaply(t *testing.T) {
 		c.Until("db2 is down", func(s *model.Snapshot) bool { return s.Node(id).Link == model.LinkDown })
 		a := &Assistant{
 			Runner: c.Runner, Audit: c.Options.Audit,
-			Hosts: &inventory.Hosts{Name: sim.HostOf, Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: count}},
+			Hosts: &inventory.Hosts{Name: sim.HostOf, Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: count}},
 		}
 		poll := func() *host.State {
 			time.Sleep(pollInterval) // on synctest's clock

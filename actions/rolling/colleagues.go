@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
@@ -39,8 +40,8 @@ func (a *Assistant) claim() error {
 			continue
 		}
 		name, _ := a.Hosts.Of(n)
-		shown, err := host.Lead(ctx, a.Hosts.Transport, name, r.State.DataDir.Value.Path, Name)
-		if errors.Is(err, host.ErrLocked) {
+		shown, err := operations.Lead(ctx, a.Hosts.Transport, name, r.State.DataDir.Value.Path, Name)
+		if errors.Is(err, operations.ErrLocked) {
 			a.release()
 			a.dropCache()
 			return fmt.Errorf("nothing was started: %s: %w", n.Name, err)

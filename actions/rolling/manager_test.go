@@ -5,16 +5,16 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
 
 func TestNoNodeIsDrainedIfAManagerKeepsAnyFromBeingRestarted(t *testing.T) {
-	own := map[host.Operation][]string{host.Stop: {"stop-it"}, host.Start: {"start-it"}}
+	own := map[operations.Operation][]string{operations.Stop: {"stop-it"}, operations.Start: {"start-it"}}
 	for _, c := range []struct {
 		manager model.Manager
-		custom  map[host.Operation][]string
+		custom  map[operations.Operation][]string
 		refused bool
 	}{
 		{model.Manager{Kind: model.ManagerSystemd}, nil, false},

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -216,7 +216,7 @@ func (t *progress) move() Move {
 	if m, refused := t.besideManager(); refused {
 		return m
 	}
-	if t.order.Upgrade && len(t.Hosts.Custom[host.Upgrade]) == 0 {
+	if t.order.Upgrade && len(t.Hosts.Custom[operations.Upgrade]) == 0 {
 		return Move{Kind: Refused, Code: "no-upgrade-command", Node: t.left[0], Why: "no upgrade command is configured: set upgrade under the cluster's service in config.toml"}
 	}
 	if t.node == nil {

@@ -14,6 +14,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -35,7 +37,7 @@ func newFixture() *fixture {
 	s := &model.Snapshot{Tick: 1, At: noon, Interval: time.Second, Cluster: "shop"}
 	v := &View{
 		Snapshot: s, Session: actions.Session{Cluster: "shop"}, History: &actions.History{}, Now: noon,
-		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}, Custom: map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}},
+		Hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}, Custom: map[operations.Operation][]string{operations.Upgrade: {"upgrade-it"}}},
 	}
 	for i, name := range []string{"db1", "db2", "db3"} {
 		n := &model.Node{
@@ -67,7 +69,7 @@ func newFixture() *fixture {
 		s.Nodes = append(s.Nodes, n)
 		v.Readings = append(v.Readings, &inventory.Reading{
 			Node: n.ID, At: noon, Flavour: model.FlavourMariaDB,
-			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Custom: v.Hosts.Custom},
+			Service: &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Custom: v.Hosts.Custom},
 			State: &host.State{
 				Disk:     host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
 				Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3"}}},
@@ -150,7 +152,7 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 			Refused, "", "would-bootstrap: db2",
 		},
 		"nothing starts a later one": {
-			func(s *fixture) { s.Readings[1].Service.Init = host.NoInit },
+			func(s *fixture) { s.Readings[1].Service.Init = operations.NoInit },
 			Refused, "", "no-start-command: db2",
 		},
 		"the first is drained":          {func(*fixture) {}, Act, "drain", ""},
@@ -239,8 +241,8 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 			s.Readings[0].State.OneWay, s.Readings[1].Err = "--rm", errors.New("timeout")
 		}, Refused, "", "host-unreachable: db2 timeout db1 --rm"},
 		"nothing stops a later one": {func(s *fixture) {
-			starts := map[host.Operation][]string{host.Start: {"start-it"}}
-			s.Readings[0].Service = &host.Service{Init: host.NoInit, Custom: starts}
+			starts := map[operations.Operation][]string{operations.Start: {"start-it"}}
+			s.Readings[0].Service = &operations.Service{Init: operations.NoInit, Custom: starts}
 		}, Refused, "", "no-command: db1"},
 		"a later one may not be drained": {
 			func(s *fixture) { s.Snapshot.Nodes[0].Sample.Slow.Grants = &model.Grants{} },
@@ -396,9 +398,9 @@ func TestAFailedStartIsRepeatedOnlyAfterTheOperatorHasSeenItsCause(t *testing.T)
 	s := newFixture()
 	s.addRun(service.Stop, "db3", "done", time.Minute)
 	s.stop()
-	s.Readings[2].State.Failed.Value = host.Failure{At: "2026-11-23 11:59:30", Text: "unknown variable", Cause: host.CauseOptions}
+	s.Readings[2].State.Failed.Value = host.Failure{At: "2026-11-23 11:59:30", Text: "unknown variable", Cause: model.CauseOptions}
 	m := s.next(t)
-	if m.Kind != Stopped || m.Code != service.CodeStartFailed || m.Attempt.Why.Cause != string(host.CauseOptions) {
+	if m.Kind != Stopped || m.Code != service.CodeStartFailed || m.Attempt.Why.Cause != string(model.CauseOptions) {
 		t.Fatalf("at first: %+v", m)
 	}
 	s.Mended = m.Attempt.ID

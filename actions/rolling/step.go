@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -125,7 +126,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		out.Title = "Restart " + humanize.And(m.Left) + ", one after the other"
 		describeDrain(out, s, o)
 		out.Will = slices.Concat(linkEffects(s), out.Will, describeOrder(o))
-		if a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
+		if a.Hosts.Known() && host.TakesNotes(a.Hosts.Transport) {
 			out.Will = append(out.Will, "A colleague can take over, through "+hostnotes.File+" on the hosts.")
 		}
 	}

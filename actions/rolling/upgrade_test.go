@@ -12,7 +12,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -37,8 +38,8 @@ func failingUpgrade(t *testing.T) *Assistant {
 		return exit, err
 	}
 	hosts := &inventory.Hosts{
-		Name: sim.HostOf, Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: run},
-		Custom: map[host.Operation][]string{host.Upgrade: {"patch-db"}},
+		Name: sim.HostOf, Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: run},
+		Custom: map[operations.Operation][]string{operations.Upgrade: {"patch-db"}},
 	}
 	c.Options.Hosts = *hosts
 	a := &Assistant{Runner: c.Runner, Audit: c.Options.Audit, Hosts: hosts, Session: session}

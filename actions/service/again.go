@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -42,7 +42,7 @@ func (c *hostCase) bootstrapsLater() actions.Check {
 			return found
 		}
 	}
-	if _, err := c.commands(host.Bootstrap); err != nil {
+	if _, err := c.commands(operations.Bootstrap); err != nil {
 		return actions.Require(false, startsAgainText, err.Error()).RefusedAs("no-start-command")
 	}
 	return mayStart(othersStopped, asFirst, marked)(c)
@@ -53,7 +53,7 @@ var passing = []string{CodeNoPrimary, CodeCannotJoin}
 
 // wayBack checks what a start needs on the host, and then what judge says of it. judge may be nil.
 func (c *hostCase) wayBack(judge hostCheck) actions.Check {
-	lines, err := c.commands(host.Start)
+	lines, err := c.commands(operations.Start)
 	switch state := c.state(); {
 	case state.OneWay != "":
 		return actions.Require(false, startsAgainText, state.OneWay).RefusedAs("one-way")
@@ -96,7 +96,7 @@ func startsAgain(c *hostCase) actions.Check {
 
 // survivesRestart requires a container that is still there to be started, unless one configured command restarts it.
 func survivesRestart(c *hostCase) actions.Check {
-	if why := c.state().OneWay; why != "" && len(c.hosts.Custom[host.Restart]) == 0 {
+	if why := c.state().OneWay; why != "" && len(c.hosts.Custom[operations.Restart]) == 0 {
 		return actions.Require(false, startsAgainText, why).RefusedAs("one-way")
 	}
 	if hold := c.state().Hold; hold != "" {
@@ -106,7 +106,7 @@ func survivesRestart(c *hostCase) actions.Check {
 }
 
 // startCommands returns the commands of a start, after what is done before them.
-func (c *hostCase) startCommands(op host.Operation) ([]string, error) {
+func (c *hostCase) startCommands(op operations.Operation) ([]string, error) {
 	lines, err := c.commands(op)
 	if r := c.reading(); r.State.Hold != "" && r.NoHold != nil {
 		return nil, fmt.Errorf("remove %s on its host first, since galeratop cannot lift that hold: %w",

@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -53,7 +54,7 @@ func (c *hostCase) afterReturn(name string) string {
 		return effect.ReturnWarning(name)
 	}
 	hold := "keep its server from starting"
-	if s := c.reading().Service; s != nil && s.Init == host.Systemd && s.Unit != "" {
+	if s := c.reading().Service; s != nil && s.Init == operations.Systemd && s.Unit != "" {
 		hold = "boot its host with the kernel option systemd.mask=" + s.Unit + ".service"
 	}
 	return "If " + name + " starts again, an SST overwrites its rows. To save them, " + hold + ". " +

@@ -9,7 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -17,8 +17,8 @@ import (
 )
 
 var bootstrapTask = task{
-	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Bootstrap) },
-	run:   lifting(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
+	lines: func(c *hostCase) ([]string, error) { return c.startCommands(operations.Bootstrap) },
+	run:   lifting(operations.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
 	checks: []hostCheck{serverStopped, noTransferRuns, mayLift},
 }
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -18,7 +18,7 @@ import (
 
 // stuckHosts returns simulated hosts on which a start never returns.
 func stuckHosts(sim *demo.Cluster, begun chan<- struct{}, starts *atomic.Int64) inventory.Hosts {
-	return inventory.Hosts{Name: sim.HostOf, Transport: host.Transport{
+	return inventory.Hosts{Name: sim.HostOf, Transport: transport.Transport{
 		Prefix: []string{"ssh", "{host}"},
 		Through: func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 			if !slices.Equal(argv, []string{"systemctl", "start", "mariadb"}) {

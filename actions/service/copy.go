@@ -6,16 +6,16 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 var copyTask = func() task {
-	change := func(c *hostCase) host.Change {
+	change := func(c *hostCase) operations.Change {
 		if c.subject.moves {
-			return c.state().Data.Value.Move(c.subject.stamp)
+			return operations.Move(&c.state().Data.Value, c.subject.stamp)
 		}
-		return c.state().Data.Value.Copy(c.subject.stamp)
+		return operations.Copy(&c.state().Data.Value, c.subject.stamp)
 	}
 	t := changeTask(change, isCopied, "The copy keeps what an SST would replace.")
 	lines, copyData := t.lines, t.run

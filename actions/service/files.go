@@ -10,6 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model/backup"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -101,7 +103,7 @@ var (
 )
 
 // changeTask returns a task for one file change. By default it cannot be cancelled halfway.
-func changeTask(of func(*hostCase) host.Change, seen func(*hostCase) (actions.Stage, string), about string) task {
+func changeTask(of func(*hostCase) operations.Change, seen func(*hostCase) (actions.Stage, string), about string) task {
 	return task{
 		about: about,
 		lines: func(c *hostCase) ([]string, error) {
@@ -127,18 +129,18 @@ var errNoChange = errors.New("nothing to change on its host")
 
 var markTask = changeTask(markSafe, isMarked, "")
 
-func markSafe(c *hostCase) host.Change { return c.state().Data.Value.MarkSafe() }
+func markSafe(c *hostCase) operations.Change { return operations.MarkSafe(&c.state().Data.Value) }
 
-func clearLeftovers(c *hostCase) host.Change {
-	return c.state().Data.Value.Clear(c.state().Clearable())
+func clearLeftovers(c *hostCase) operations.Change {
+	return operations.Clear(&c.state().Data.Value, c.state().Clearable())
 }
 
 var moveStateTask = func() task {
-	t := changeTask(func(c *hostCase) host.Change {
+	t := changeTask(func(c *hostCase) operations.Change {
 		if c.state().Grastate.Value == nil {
-			return c.state().Data.Value.RemoveState() // someone has set it aside already
+			return operations.RemoveState(&c.state().Data.Value) // someone has set it aside already
 		}
-		return c.state().Data.Value.MoveStateAside(c.subject.stamp)
+		return operations.MoveStateAside(&c.state().Data.Value, c.subject.stamp)
 	}, stateMoved,
 		"Without grastate.dat, the server has no position and requests an SST.")
 	t.checks = forceSSTChecks
@@ -153,7 +155,7 @@ var removeCacheTask = func() task {
 }()
 
 var removeEngineTask = func() task {
-	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() },
+	t := changeTask(func(c *hostCase) operations.Change { return operations.RemoveEngineFiles(&c.state().Data.Value) },
 		engineFilesRemoved, "The server cannot start with these files, and the SST provides new ones.")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
@@ -166,8 +168,8 @@ func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "The files that the server could not read are gone."
 }
 
-func cacheRemoval(c *hostCase) host.Change {
-	return c.state().Data.Value.RemoveViewAndCache(c.cachePath())
+func cacheRemoval(c *hostCase) operations.Change {
+	return operations.RemoveViewAndCache(&c.state().Data.Value, c.cachePath())
 }
 
 func cacheRemoved(c *hostCase) (actions.Stage, string) {
@@ -201,17 +203,17 @@ var startBlank = func() task {
 
 var recoverTask = task{
 	lines: func(c *hostCase) ([]string, error) {
-		lines := host.RecoverLines(c.facts())
+		lines := operations.RecoverLines(c.facts())
 		if len(lines) == 0 {
-			return nil, &host.Error{Kind: host.NoTransport, Text: "no known way to recover the position of this server"}
+			return nil, &transport.Error{Kind: transport.NoTransport, Text: "no known way to recover the position of this server"}
 		}
 		return []string{strings.Join(lines, "; or if that does not exist: ")}, nil
 	},
 	run: func(ctx context.Context, w *hostWork) error {
-		w.ran = host.RecoverLines(w.facts)[:1]
-		p, err := host.Recover(ctx, w.hosts.Transport, w.host, w.facts, w.report)
-		said, is := errors.AsType[*host.Error](err)
-		reached := []host.Kind{host.Broken, host.StartBlocked, host.Failed, host.Denied}
+		w.ran = operations.RecoverLines(w.facts)[:1]
+		p, err := operations.Recover(ctx, w.hosts.Transport, w.host, w.facts, w.report)
+		said, is := errors.AsType[*transport.Error](err)
+		reached := []transport.Kind{transport.Broken, transport.StartBlocked, transport.Failed, transport.Denied}
 		if err != nil && (!is || !slices.Contains(reached, said.Kind)) {
 			return err
 		}
@@ -219,9 +221,9 @@ var recoverTask = task{
 		switch {
 		case !is:
 			r.Recovered = &p
-		case said.Kind == host.Broken:
+		case said.Kind == transport.Broken:
 			r.Broken = said.Text
-		case said.Kind == host.StartBlocked:
+		case said.Kind == transport.StartBlocked:
 			r.StartFailure = &host.Failure{Text: said.Text, Cause: said.Cause}
 		default:
 			shown := *said // the result has only words, and recover decides by the kind

@@ -7,6 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -28,11 +30,11 @@ type machines struct {
 
 // newMachines is a healthy group whose servers run.
 func newMachines() *machines {
-	m := &machines{World: actiontest.Group(model.FlavourMariaDB), hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}
+	m := &machines{World: actiontest.Group(model.FlavourMariaDB), hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}}
 	for i, n := range m.Nodes {
 		m.readings = append(m.readings, &inventory.Reading{
 			Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB,
-			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Unit: "mariadb"},
+			Service: &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Unit: "mariadb"},
 			State: &host.State{
 				Host:     n.Name,
 				DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -35,7 +35,7 @@ func (c *hostCase) lacksPosition() bool {
 	tried := r.Recovered != nil || r.Broken != "" || r.StartFailure != nil
 	crashed := !r.Position().Exact() && whyBlank(r) == "" && r.State.Grastate.Known()
 	unrecovered := crashed && !tried
-	return unrecovered && c.forecast().Kind == galera.ProspectUnknown && host.RecoverLines(c.facts()) != nil
+	return unrecovered && c.forecast().Kind == galera.ProspectUnknown && operations.RecoverLines(c.facts()) != nil
 }
 
 // announce settles what a new plan promises, and puts before an ordinary start the tasks that the gate asks for.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -107,7 +107,7 @@ func TestAPlanForAnISTRunsNoSST(t *testing.T) {
 func TestANodeThatIsGivenUpIsHeldFromItsStopUntilItsSST(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, sim := withHosts(t, func(usual host.Through) host.Through { return usual })
+		c, sim := withHosts(t, func(usual transport.Through) transport.Through { return usual })
 		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Stop, Node: "db3"}))
 		time.Sleep(10 * time.Second)
 		actiontest.Must(t, c.GiveUp([]string{order(c, "db2", Stop).Node, order(c, "db3", Stop).Node}))

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
@@ -80,7 +80,7 @@ func (w *hostWork) hold(ctx context.Context) {
 	if w.holdLines() == nil || w.state().Held() {
 		return
 	}
-	if err := runOperation(host.Hold)(ctx, w); err != nil {
+	if err := runOperation(operations.Hold)(ctx, w); err != nil {
 		text := w.node.Name + " is not held, so keep Puppet and reboots from starting it yourself."
 		w.note(humanize.Join(text, err.Error()))
 	}
@@ -147,10 +147,10 @@ func securing(t task) task {
 }
 
 // lifting returns the run of a start, which lifts a hold at the last moment.
-func lifting(op host.Operation) func(context.Context, *hostWork) error {
+func lifting(op operations.Operation) func(context.Context, *hostWork) error {
 	return func(ctx context.Context, w *hostWork) error {
 		if w.state().Hold != "" {
-			if err := runOperation(host.Lift)(ctx, w); err != nil {
+			if err := runOperation(operations.Lift)(ctx, w); err != nil {
 				return err
 			}
 		}

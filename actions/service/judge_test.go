@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -85,7 +86,7 @@ func TestAPlanKnowsOfLocks(t *testing.T) {
 func TestAPollReadsTheFactsOfAStartAgainOnlyAfterAChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
-		way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+		way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
 		hosts, n := inventory.Hosts{Transport: way, Name: sim.HostOf}, c.Latest().Nodes[0]
 		first := hosts.Inspect(t.Context(), n, time.Now)
 		if hosts.Poll(t.Context(), n, first, time.Now).Start != first.Start {

@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -21,7 +22,7 @@ var killRow = &hostRow{
 	about: "kills a hung server that ignores a normal stop, like a crash", level: actions.LevelNode,
 	does: effect.Expels.And(effect.StaysDown), checks: []hostCheck{serverRuns, hangs},
 	tasks: []task{givingUp(task{
-		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
+		lines: func(c *hostCase) ([]string, error) { return c.commands(operations.Kill) },
 		run:   keepingEvidence(kill), verify: wasKilled,
 	})},
 	describe: func(c *hostCase, p *actions.Plan) {
@@ -47,13 +48,13 @@ var killRow = &hostRow{
 func kill(ctx context.Context, w *hostWork) error {
 	const tries, restartTime = 8, 2 * time.Second
 	for try := 1; ; try++ {
-		err := runOperation(host.Kill)(ctx, w)
+		err := runOperation(operations.Kill)(ctx, w)
 		if !w.subject.initial.State.Server.Value.Loops || try == tries || errors.As(err, new(rejoinedError)) {
 			return err
 		}
 		time.Sleep(restartTime)
 		// Without an answer there is no proof that it still loops, and so no further kill.
-		if c, err := host.InspectContainer(ctx, w.hosts.Transport, w.host); err != nil || c.Status == container.Stopped {
+		if c, err := transport.InspectContainer(ctx, w.hosts.Transport, w.host); err != nil || c.Status == container.Stopped {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -87,9 +88,9 @@ func lock(ctx context.Context, r *actions.Run, subject *hostSubject) error {
 		if n == c.node && subject.row.does.Elects() && subject.row.starts() {
 			what = preflight.BootstrapHere
 		}
-		taken, err := host.TakeLock(ctx, hosts.Transport, name, facts, reading.State.DataDir.Value.Path, what)
+		taken, err := operations.TakeLock(ctx, hosts.Transport, name, facts, reading.State.DataDir.Value.Path, what)
 		switch {
-		case errors.Is(err, host.ErrLocked):
+		case errors.Is(err, operations.ErrLocked):
 			return fmt.Errorf("%s: %w", n.Name, err)
 		case err != nil:
 			r.Note = humanize.Join("No lock could be taken on "+n.Name, err.Error())
@@ -106,7 +107,7 @@ func (h *hostSubject) holds(node string) bool {
 	return h.locks[node] != nil && h.locks[node].Held()
 }
 
-func (h *hostSubject) keep(node string, l *host.Lock) {
+func (h *hostSubject) keep(node string, l *operations.Lock) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	if lost := h.locks[node]; lost != nil {
@@ -131,7 +132,7 @@ func unlock(r *actions.Run) {
 	subject := r.Plan.Subject.(*hostSubject)
 	subject.mutex.Lock()
 	locks := subject.locks
-	subject.locks = map[string]*host.Lock{}
+	subject.locks = map[string]*operations.Lock{}
 	subject.mutex.Unlock()
 	for _, l := range locks {
 		l.Release()

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
@@ -28,7 +28,7 @@ func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
 		{1, "sudo: a password is required", CodeUnsaved},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c, sim := withHosts(t, func(usual host.Through) host.Through {
+			c, sim := withHosts(t, func(usual transport.Through) transport.Through {
 				return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 					if slices.Contains(argv, "cat") && slices.ContainsFunc(argv, isCache) {
 						_, err := io.WriteString(stderr, failure.text)
@@ -76,7 +76,7 @@ func TestWritesThatCannotBeSavedAreOpenUntilTheyAreDismissed(t *testing.T) {
 	t.Parallel()
 	isCache := func(word string) bool { return strings.Contains(word, "galera.cache") }
 	synctest.Test(t, func(t *testing.T) {
-		c, sim := withHosts(t, func(usual host.Through) host.Through {
+		c, sim := withHosts(t, func(usual transport.Through) transport.Through {
 			return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 				if slices.Contains(argv, "cat") && slices.ContainsFunc(argv, isCache) {
 					_, err := io.WriteString(stderr, "sudo: a password is required")

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -12,17 +12,17 @@ import (
 
 // managedWay is how an operation relates to a manager.
 type managedWay struct {
-	task    playbook.Task  // what the manager is asked for instead
-	command host.Operation // the command of the service that it runs, if any
+	task    playbook.Task        // what the manager is asked for instead
+	command operations.Operation // the command of the service that it runs, if any
 }
 
 // managedWays lacks the operations that only touch files.
 var managedWays = map[string]managedWay{
-	Start: {playbook.Start, host.Start}, Stop: {playbook.Hold, host.Stop}, Kill: {playbook.Restart, host.Kill},
-	Restart: {playbook.Restart, host.Restart}, Upgrade: {task: playbook.Hold}, holdID: {task: playbook.Hold},
-	ForceSST: {playbook.Rebuild, host.Start}, ForceSSTWithCopy: {playbook.Rebuild, host.Start}, ForceSSTAnew: {playbook.Rebuild, host.Start},
-	Bootstrap: {playbook.Force, host.Bootstrap}, MarkAndBootstrap: {playbook.Force, host.Bootstrap}, MarkSafe: {task: playbook.Force},
-	ClearLeftovers: {task: playbook.Rebuild}, bootstrapAnew: {playbook.Force, host.Bootstrap},
+	Start: {playbook.Start, operations.Start}, Stop: {playbook.Hold, operations.Stop}, Kill: {playbook.Restart, operations.Kill},
+	Restart: {playbook.Restart, operations.Restart}, Upgrade: {task: playbook.Hold}, holdID: {task: playbook.Hold},
+	ForceSST: {playbook.Rebuild, operations.Start}, ForceSSTWithCopy: {playbook.Rebuild, operations.Start}, ForceSSTAnew: {playbook.Rebuild, operations.Start},
+	Bootstrap: {playbook.Force, operations.Bootstrap}, MarkAndBootstrap: {playbook.Force, operations.Bootstrap}, MarkSafe: {task: playbook.Force},
+	ClearLeftovers: {task: playbook.Rebuild}, bootstrapAnew: {playbook.Force, operations.Bootstrap},
 }
 
 // TaskOf returns what a manager is asked for in place of an operation.
@@ -48,8 +48,8 @@ func ManagerCheck(id, node string, nodes []*model.Node, hosts *inventory.Hosts) 
 	})
 }
 
-func configured(hosts *inventory.Hosts, op host.Operation) bool {
-	if op == host.Restart && configured(hosts, host.Stop) && configured(hosts, host.Start) {
+func configured(hosts *inventory.Hosts, op operations.Operation) bool {
+	if op == operations.Restart && configured(hosts, operations.Stop) && configured(hosts, operations.Start) {
 		return true
 	}
 	return hosts != nil && len(hosts.Custom[op]) > 0

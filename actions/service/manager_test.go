@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,11 +35,11 @@ func TestABootstrapIsRefusedForTheManagerOfAnyNode(t *testing.T) {
 }
 
 func TestASuspendedManagerLetsThroughWhatDoesNotDependOnItsWayOfStarting(t *testing.T) {
-	own := map[host.Operation][]string{host.Bootstrap: {"start-first"}}
+	own := map[operations.Operation][]string{operations.Bootstrap: {"start-first"}}
 	for _, c := range []struct {
 		kind   model.ManagerKind
 		id     string
-		custom map[host.Operation][]string
+		custom map[operations.Operation][]string
 		want   string
 	}{
 		{model.ManagerPacemaker, CopyData, nil, ""},

@@ -7,7 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/host/sudoers"
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // hasMethod reports whether our option is in effect, and no other that would be removed with it.
@@ -16,12 +18,12 @@ func hasMethod(u host.Unit) bool {
 }
 
 func (c *hostCase) joinCommands() ([]string, error) {
-	lines, err := c.startCommands(host.Start)
+	lines, err := c.startCommands(operations.Start)
 	switch {
 	case c.subject.byBackup:
-		lines = append(slices.Insert(lines, 0, host.Line(sudoers.SetMethod)), host.Line(sudoers.UnsetMethod))
+		lines = append(slices.Insert(lines, 0, transport.Line(sudoers.SetMethod)), transport.Line(sudoers.UnsetMethod))
 	case hasMethod(c.state().Unit.Value):
-		lines = slices.Insert(lines, 0, host.Line(sudoers.UnsetMethod))
+		lines = slices.Insert(lines, 0, transport.Line(sudoers.UnsetMethod))
 	}
 	return lines, err
 }
@@ -36,7 +38,7 @@ func join(ctx context.Context, w *hostWork) error {
 			return err
 		}
 	}
-	return lifting(host.Start)(ctx, w)
+	return lifting(operations.Start)(ctx, w)
 }
 
 func joinByBackup(ctx context.Context, w *hostWork) error {
@@ -51,21 +53,21 @@ func joinByBackup(ctx context.Context, w *hostWork) error {
 		return errors.Join(errors.New("its unit does not pass MYSQLD_OPTS on"), err)
 	}
 	// The option stays for as long as systemd may start the server again, which must not lock the donor either.
-	err := lifting(host.Start)(ctx, w)
+	err := lifting(operations.Start)(ctx, w)
 	over := err == nil
-	if failure, ok := errors.AsType[*host.Error](err); ok && failure.Kind == host.Failed {
-		over = runOperation(host.Stop)(ctx, w) == nil
+	if failure, ok := errors.AsType[*transport.Error](err); ok && failure.Kind == transport.Failed {
+		over = runOperation(operations.Stop)(ctx, w) == nil
 	}
 	if !over || w.setEnvironment(ctx, sudoers.UnsetMethod) != nil {
-		text := "Once " + w.node.Name + " has joined, run on its host: " + host.Line(sudoers.UnsetMethod)
+		text := "Once " + w.node.Name + " has joined, run on its host: " + transport.Line(sudoers.UnsetMethod)
 		w.leave(actions.LeftItem{Parts: []string{w.node.ID, sudoers.MethodOption}, Text: text})
 	}
 	return err
 }
 
 func (w *hostWork) setEnvironment(ctx context.Context, argv []string) error {
-	w.ran = append(w.ran, host.Line(argv))
-	_, err := w.hosts.Transport.Run(ctx, w.host, host.Command{Argv: argv})
+	w.ran = append(w.ran, transport.Line(argv))
+	_, err := w.hosts.Transport.Run(ctx, w.host, transport.Command{Argv: argv})
 	return err
 }
 

@@ -9,7 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -34,7 +35,7 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 func newSubject(s *model.Snapshot, row *hostRow, o actions.HostOrder) *hostSubject {
 	subject := &hostSubject{
 		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*inventory.Reading{},
-		locks: map[string]*host.Lock{}, outside: outsiders(s, row, o.Node),
+		locks: map[string]*operations.Lock{}, outside: outsiders(s, row, o.Node),
 	}
 	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *inventory.Reading) int { return a.At.Compare(b.At) })...)
 	subject.initial = subject.readings[o.Node]
@@ -229,12 +230,12 @@ func hostRead(c *hostCase) actions.Check {
 }
 
 // commands returns the command lines of a service operation.
-func (c *hostCase) commands(op host.Operation) ([]string, error) {
+func (c *hostCase) commands(op operations.Operation) ([]string, error) {
 	r := c.reading()
 	if r.Service == nil {
 		return nil, r.ServiceErr
 	}
-	if host.IsUnreachable(r.ServiceErr) && len(r.Service.Custom) == 0 { // and not a host without an init system
+	if transport.IsUnreachable(r.ServiceErr) && len(r.Service.Custom) == 0 { // and not a host without an init system
 		return nil, r.ServiceErr
 	}
 	steps, err := r.Service.Steps(op)
@@ -248,7 +249,7 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		lines[i] = model.Printable(host.Line(command.Argv), 1000)
+		lines[i] = model.Printable(transport.Line(command.Argv), 1000)
 	}
 	return lines, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -48,7 +49,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		},
 		{Upgrade, func(m *machines) {
 			m.stop(1, 990)
-			m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
+			m.readings[0].Service.Custom = map[operations.Operation][]string{operations.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
 		}, actions.LevelNode, "apt-get install -y mariadb-server", "Another version"},
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
 		{

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
@@ -14,7 +14,7 @@ import (
 func (c *hostCase) startDelay() time.Duration {
 	r := c.reading()
 	switch {
-	case r.Service != nil && len(r.Service.Custom[host.Start]) > 0 && host.StartedUnit(r.Service.Custom) == "":
+	case r.Service != nil && len(r.Service.Custom[operations.Start]) > 0 && operations.StartedUnit(r.Service.Custom) == "":
 		return 0 // it does not go through the unit
 	case c.subject.row.replaces:
 		return c.state().StartDelay.Value

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -17,7 +17,7 @@ import (
 func startAfterBoot(t *testing.T) (*actions.Run, *demo.Cluster) {
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{Flavour: model.FlavourPXC}, actions.Session{Cluster: "shop-prod"})
-	c.Options.Hosts = inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	c.Options.Hosts = inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	actiontest.Must(t, sim.Do(demo.Action{Do: demo.Reboot, Node: "db2"}))
 	awaitDown(c, "db2")
 	time.Sleep(20 * time.Second) // until the group has dropped it

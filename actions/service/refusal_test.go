@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
@@ -127,7 +128,7 @@ var hostRefusals = []struct {
 		m.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_incoming_addresses", "")
 	}, "diverged: inconsistent"},
 	{Upgrade, func(m *machines) {
-		m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "upgrade"}}
+		m.readings[0].Service.Custom = map[operations.Operation][]string{operations.Upgrade: {"apt-get", "upgrade"}}
 	}, "server-answers"},
 	{Upgrade, down, "no-command: upgrade"},
 	{Start, func(m *machines) {

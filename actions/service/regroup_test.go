@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
@@ -26,7 +26,7 @@ type regrouping struct {
 	harms [][]string
 }
 
-func (g *regrouping) through(usual host.Through) host.Through {
+func (g *regrouping) through(usual transport.Through) transport.Through {
 	return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (code int, err error) {
 		g.mutex.Lock()
 		if g.done && argv[0] == "systemctl" && slices.Contains([]string{"stop", "kill"}, argv[1]) {
@@ -93,7 +93,7 @@ func TestAServerThatHasJoinedIsNotKilledBeforeItsPortOpens(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var stopSent, killed atomic.Bool
-		c, sim := withHosts(t, func(usual host.Through) host.Through {
+		c, sim := withHosts(t, func(usual transport.Through) transport.Through {
 			return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 				if slices.Equal(argv, []string{"systemctl", "stop", "mariadb"}) {
 					stopSent.Store(true)

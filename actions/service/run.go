@@ -12,6 +12,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -177,7 +179,7 @@ func (w *hostWork) runTask(ctx context.Context, t *task) error {
 // outcome classifies a task's result. A command that may have started is verified, never retried.
 func (w *hostWork) outcome(err error) actions.Outcome {
 	out := actions.Outcome{Stage: actions.Verifying, Text: "The command has finished.", Ran: w.ran}
-	e, known := errors.AsType[*host.Error](err)
+	e, known := errors.AsType[*transport.Error](err)
 	switch {
 	case err == nil:
 	case errors.As(err, new(rejoinedError)):
@@ -196,7 +198,7 @@ func (w *hostWork) outcome(err error) actions.Outcome {
 	w.subject.mutex.Lock()
 	defer w.subject.mutex.Unlock()
 	if err != nil {
-		w.subject.failure, w.subject.mayStillRun = err.Error(), !known || e.Begun && e.Kind != host.Failed && e.Kind != host.Denied
+		w.subject.failure, w.subject.mayStillRun = err.Error(), !known || e.Begun && e.Kind != transport.Failed && e.Kind != transport.Denied
 	}
 	out.Output = w.subject.output
 	return out
@@ -238,15 +240,15 @@ func describeGrastate(s *host.State) string {
 	return s.Grastate.Unknown
 }
 
-func runOperation(op host.Operation) func(context.Context, *hostWork) error {
+func runOperation(op operations.Operation) func(context.Context, *hostWork) error {
 	return func(ctx context.Context, w *hostWork) error {
 		lines, err := w.commands(op)
 		if err != nil {
 			return err
 		}
 		service := w.reading().Service
-		w.started = w.started || op == host.Start
-		if canHurt := op != host.Hold && op != host.Lift; canHurt && !w.started {
+		w.started = w.started || op == operations.Start
+		if canHurt := op != operations.Hold && op != operations.Lift; canHurt && !w.started {
 			service = service.Rechecking(w.recheck)
 		}
 		done, err := service.Do(ctx, w.hosts.Transport, w.host, op, w.facts, w.report)

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -109,7 +110,7 @@ type hostSubject struct {
 	mayStillRun bool                          // despite that error
 	output      []string                      // the tail of its output
 	evidence    string                        // what a result adds about the evidence of a hang
-	locks       map[string]*host.Lock         // those that the run holds, by node
+	locks       map[string]*operations.Lock   // those that the run holds, by node
 }
 
 func (h *hostSubject) Reading(id string) *inventory.Reading {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -18,7 +18,7 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{Speed: 5}, actions.Session{Cluster: "shop-prod"})
-		c.Options.Hosts = inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+		c.Options.Hosts = inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		predicts(c, mustRun(c, "db2", Stop, "stopped at seqno"), "The rest stays Primary")
 		awaitDown(c, "db2")
 		predicts(c, mustRun(c, "db2", Start, "it rejoined by IST"), "IST from ")
@@ -36,7 +36,7 @@ func TestAnISTOfGalera3IsNotTakenForAnSST(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pxc := demo.Options{Speed: 5, Flavour: model.FlavourPXC, Release: 50718}
 		c, sim := actiontest.Simulated(t, pxc, actions.Session{Cluster: "shop-prod"})
-		way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+		way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
 		c.Options.Hosts = inventory.Hosts{Transport: way, Name: sim.HostOf}
 		mustRun(c, "db2", Stop, "stopped at seqno")
 		awaitDown(c, "db2")

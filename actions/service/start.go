@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/traffic"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/progress"
@@ -60,8 +61,8 @@ var serviceRows = []*hostRow{
 		does: effect.Stops.And(effect.Joins), checks: []hostCheck{serverRuns, survivesRestart, noLeftovers},
 		lastChecks: []hostCheck{comesBackByIST},
 		tasks: []task{{
-			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
-			run:   keepingEvidence(runOperation(host.Restart)), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
+			lines: func(c *hostCase) ([]string, error) { return c.commands(operations.Restart) },
+			run:   keepingEvidence(runOperation(operations.Restart)), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
 		}},
 		describe: func(c *hostCase, p *actions.Plan) {
 			describeLeave(c, p)
@@ -75,8 +76,8 @@ var serviceRows = []*hostRow{
 		about: "runs the configured upgrade command on its host", level: actions.LevelNode,
 		does: effect.Adjusts, checks: []hostCheck{serverStopped, noTransferRuns},
 		tasks: []task{{
-			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Upgrade) },
-			run:   runOperation(host.Upgrade), verify: isUpgraded, cancellable: true,
+			lines: func(c *hostCase) ([]string, error) { return c.commands(operations.Upgrade) },
+			run:   runOperation(operations.Upgrade), verify: isUpgraded, cancellable: true,
 		}},
 		describe: func(c *hostCase, p *actions.Plan) {
 			now := cmp.Or(c.reading().Installed.Text, "unknown")

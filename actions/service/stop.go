@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
@@ -19,12 +19,12 @@ func (c *hostCase) killIfDeaf() []string {
 	if !c.state().Server.Value.Starting || c.node.Up() {
 		return nil
 	}
-	lines, _ := c.commands(host.Kill) // without one, it is an ordinary stop
+	lines, _ := c.commands(operations.Kill) // without one, it is an ordinary stop
 	return lines
 }
 
 func (c *hostCase) stopCommands() ([]string, error) {
-	lines, err := c.commands(host.Stop)
+	lines, err := c.commands(operations.Stop)
 	if kill := c.killIfDeaf(); kill != nil {
 		lines = append(lines, "if it is still starting after "+humanize.Span(startingGrace)+": "+strings.Join(kill, "; "))
 	}
@@ -33,11 +33,11 @@ func (c *hostCase) stopCommands() ([]string, error) {
 
 func stop(ctx context.Context, w *hostWork) error {
 	if w.killIfDeaf() == nil {
-		return runOperation(host.Stop)(ctx, w)
+		return runOperation(operations.Stop)(ctx, w)
 	}
 	brief, cancel := context.WithTimeout(ctx, startingGrace)
 	defer cancel()
-	err := runOperation(host.Stop)(brief, w)
+	err := runOperation(operations.Stop)(brief, w)
 	if err == nil || brief.Err() == nil || ctx.Err() != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func stop(ctx context.Context, w *hostWork) error {
 	if n := w.run.Runner.Latest().Node(w.node.ID); n == nil || (n.Sample != nil && n.Sample.At.After(w.At)) {
 		return nil
 	}
-	if err = runOperation(host.Kill)(ctx, w); errors.As(err, new(rejoinedError)) {
+	if err = runOperation(operations.Kill)(ctx, w); errors.As(err, new(rejoinedError)) {
 		return nil // the kill was not sent, and the stop is awaited as above
 	}
 	return err

@@ -16,7 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/errorlog"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -24,16 +24,16 @@ import (
 )
 
 // withHosts returns a simulated cluster whose hosts run commands through what change makes of the usual way.
-func withHosts(t *testing.T, change func(host.Through) host.Through) (*actiontest.Console, *demo.Cluster) {
+func withHosts(t *testing.T, change func(transport.Through) transport.Through) (*actiontest.Console, *demo.Cluster) {
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop-prod"})
-	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}
+	way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}
 	c.Options.Hosts = inventory.Hosts{Transport: way, Name: sim.HostOf}
 	return c, sim
 }
 
 // withHungNode returns one in which db2 hangs.
-func withHungNode(t *testing.T, change func(host.Through) host.Through) *actiontest.Console {
+func withHungNode(t *testing.T, change func(transport.Through) transport.Through) *actiontest.Console {
 	t.Helper()
 	c, sim := withHosts(t, change)
 	actiontest.Must(t, sim.Do(demo.Action{Do: demo.Hang, Node: "db2"}))
@@ -44,7 +44,7 @@ func withHungNode(t *testing.T, change func(host.Through) host.Through) *actiont
 func TestAStartingServerThatIgnoresAStopIsStoppedAllTheSame(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c := withHungNode(t, func(usual host.Through) host.Through {
+		c := withHungNode(t, func(usual transport.Through) transport.Through {
 			return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 				if slices.Equal(argv, []string{"systemctl", "stop", "mariadb"}) {
 					<-ctx.Done()
@@ -69,7 +69,7 @@ func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
 	t.Parallel()
 	for _, writable := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
-			c := withHungNode(t, func(usual host.Through) host.Through {
+			c := withHungNode(t, func(usual transport.Through) transport.Through {
 				return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 					if argv[0] == "ps" && argv[1] == "-L" {
 						<-ctx.Done()
@@ -100,7 +100,7 @@ func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
 func TestAServerThatHasJustBegunToAnswerIsNotStopped(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, sim := withHosts(t, func(usual host.Through) host.Through { return usual })
+		c, sim := withHosts(t, func(usual transport.Through) transport.Through { return usual })
 		for _, verb := range []demo.Verb{demo.Crash, demo.Wipe, demo.Launch, demo.Stall} {
 			actiontest.Must(t, sim.Do(demo.Action{Do: verb, Node: "db2"}))
 			time.Sleep(7 * time.Second)

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/balancer"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/model"
@@ -90,7 +90,7 @@ func page(address string, lines string) string {
 func throughHost(s *balancer.Settings) {
 	s.Host = "lb1"
 	s.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-		return host.Transport{Prefix: []string{"env", "H={host}"}}.DialOn(ctx, "lb1", network, address)
+		return transport.Transport{Prefix: []string{"env", "H={host}"}}.DialOn(ctx, "lb1", network, address)
 	}
 }
 

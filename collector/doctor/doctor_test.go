@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
@@ -57,13 +57,13 @@ func TestARuleAllowsOneCommandOrIsNotWritten(t *testing.T) {
 		"/var/lib/mysql": "/var/lib/mysql", "a,b=c:d": `a\,b\=c\:d`, "/data/*": `^/data/\*$`, "/proc/71/cwd": "^/proc/[0-9]+/cwd$",
 		"x, ALL": "^x, ALL$", "x$, ALL": "", "x\nops ALL = ALL": "", "x #": "",
 	} {
-		line, _ := rule("ops", "/usr/bin/cat", host.Command{Argv: []string{"cat", argument}, As: "mysql"})
+		line, _ := rule("ops", "/usr/bin/cat", transport.Command{Argv: []string{"cat", argument}, As: "mysql"})
 		if got := strings.TrimPrefix(line, "ops ALL = (mysql) NOPASSWD: /usr/bin/cat "); got != want {
 			t.Errorf("%q gets %q", argument, line)
 		}
 	}
 	for _, c := range [][2]string{{"ALL", "/bin/cat"}, {"", "/bin/cat"}, {"ops", "cat"}, {"ops", "/bin/"}, {"ops", "/bin/*"}} {
-		if line, ok := rule(c[0], c[1], host.Command{Argv: []string{"cat"}}); ok {
+		if line, ok := rule(c[0], c[1], transport.Command{Argv: []string{"cat"}}); ok {
 			t.Errorf("%q gets %q", c, line)
 		}
 	}
@@ -91,7 +91,7 @@ func TestNodesWithoutALoginAndASudoThatRefuses(t *testing.T) {
 	d := Doctor{
 		Driver: func(address string) (*mysql.Config, error) { t.Errorf("%s is dialled", address); return nil, io.EOF },
 		Hosts: inventory.Hosts{
-			Transport: host.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Through: refusing},
+			Transport: transport.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Through: refusing},
 		},
 	}
 	nodes := d.Examine(t.Context(), &model.Snapshot{Nodes: []*model.Node{

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/source/backups"
 	"github.com/galeratop/galeratop/model"
@@ -30,9 +32,9 @@ func (d *Doctor) hostAndSudo(ctx context.Context, n *model.Node) ([]Check, *sudo
 		return []Check{reach}, nil
 	}
 	var mutex sync.Mutex
-	var denied []host.Command
+	var denied []transport.Command
 	hosts := d.Hosts
-	hosts.Transport.OnDenied = func(c host.Command) {
+	hosts.Transport.OnDenied = func(c transport.Command) {
 		mutex.Lock()
 		defer mutex.Unlock()
 		if c.Argv[0] != "sh" { // a shell is only tried, and must never be granted
@@ -103,8 +105,8 @@ func (s *sudo) mayAct(ctx context.Context, r *inventory.Reading, facts host.Fact
 		act.Text += ": " + model.Printable(r.ServiceErr.Error(), 300)
 		return []Check{act}
 	}
-	var commands []host.Command
-	for _, operation := range append(slices.Clone(host.Operations), host.Kill) {
+	var commands []transport.Command
+	for _, operation := range append(slices.Clone(operations.Operations), operations.Kill) {
 		steps, _ := r.Service.Steps(operation) // an operation without a command needs no rule
 		for _, step := range steps {
 			if !step.Local {
@@ -122,7 +124,7 @@ func (s *sudo) mayAct(ctx context.Context, r *inventory.Reading, facts host.Fact
 	return []Check{s.allows(ctx, act, commands), s.allows(ctx, repair, r.Service.RecoveryCommands(r.State, facts))}
 }
 
-func (s *sudo) allows(ctx context.Context, gap Check, commands []host.Command) Check {
+func (s *sudo) allows(ctx context.Context, gap Check, commands []transport.Command) Check {
 	denied, err := s.refused(ctx, commands)
 	if err != nil {
 		return unknown(gap.ID, gap.Text, err)

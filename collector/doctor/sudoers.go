@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/sudoers"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/model"
@@ -19,14 +20,14 @@ import (
 
 // sudo reaches a host as the user who calls sudo there.
 type sudo struct {
-	way       host.Transport
+	way       transport.Transport
 	name      string
 	byProgram bool           // host_command ends in sudoers.Program
 	rules     []sudoers.Rule // the manual's for this host, and what else was refused
 }
 
 // sudoOf strips the final "sudo -n" from a transport; ok is false if there is none.
-func sudoOf(way host.Transport, name string) (s *sudo, ok bool) {
+func sudoOf(way transport.Transport, name string) (s *sudo, ok bool) {
 	at, byProgram := len(way.Prefix)-2, slices.Contains(way.Prefix, sudoers.Program)
 	if byProgram {
 		at--
@@ -39,7 +40,7 @@ func sudoOf(way host.Transport, name string) (s *sudo, ok bool) {
 }
 
 func (s *sudo) run(ctx context.Context, argv ...string) (string, error) {
-	out, err := s.way.Run(ctx, s.name, host.Command{Argv: argv, OnlyReads: true})
+	out, err := s.way.Run(ctx, s.name, transport.Command{Argv: argv, OnlyReads: true})
 	if err != nil {
 		return "", err
 	}
@@ -53,7 +54,7 @@ const locate = `for d in /usr/local/sbin /usr/local/bin /usr/sbin /usr/bin /sbin
 done`
 
 // close returns gap with the rules that allow the denied commands, or OK if there are none.
-func (s *sudo) close(ctx context.Context, gap Check, denied []host.Command) Check {
+func (s *sudo) close(ctx context.Context, gap Check, denied []transport.Command) Check {
 	if len(denied) == 0 {
 		return Check{ID: gap.ID, Status: OK, Text: gap.Text}
 	}
@@ -94,7 +95,7 @@ func (s *sudo) knowsPatterns(ctx context.Context) bool {
 }
 
 // ruleFor is rule, with the manual's pattern for a command that differs from time to time.
-func (s *sudo) ruleFor(user, program string, c host.Command) (line string, ok bool) {
+func (s *sudo) ruleFor(user, program string, c transport.Command) (line string, ok bool) {
 	line, ok = rule(user, program, c)
 	switch i := slices.IndexFunc(s.rules, func(r sudoers.Rule) bool { return r.Allows(c.As, c.Argv) }); {
 	case !ok:
@@ -133,7 +134,7 @@ func (s *sudo) fitRules(ctx context.Context, facts host.Facts, r *inventory.Read
 var environmentFile = regexp.MustCompile(`EnvironmentFiles?=(/[\w./-]+) `)
 
 // refused asks sudo which of some commands it would refuse, without running them.
-func (s *sudo) refused(ctx context.Context, commands []host.Command) (denied []host.Command, _ error) {
+func (s *sudo) refused(ctx context.Context, commands []transport.Command) (denied []transport.Command, _ error) {
 	for _, c := range commands {
 		ask := []string{"sudo", "-n", "-l", "--"}
 		if s.byProgram {
@@ -142,8 +143,8 @@ func (s *sudo) refused(ctx context.Context, commands []host.Command) (denied []h
 			ask = slices.Insert(ask, 3, "-u", c.As)
 		}
 		_, err := s.run(ctx, append(ask, c.Argv...)...)
-		e, ok := errors.AsType[*host.Error](err)
-		if ok && slices.Contains([]host.Kind{host.Failed, host.Denied, host.Missing}, e.Kind) {
+		e, ok := errors.AsType[*transport.Error](err)
+		if ok && slices.Contains([]transport.Kind{transport.Failed, transport.Denied, transport.Missing}, e.Kind) {
 			denied = append(denied, c)
 		} else if err != nil {
 			return nil, err
@@ -174,7 +175,7 @@ var (
 
 // rule returns the sudoers line that allows exactly one command. Paths come from the server, so whatever sudoers might
 // read as a wildcard or as syntax goes into a regular expression, quoted.
-func rule(user, program string, c host.Command) (line string, ok bool) {
+func rule(user, program string, c transport.Command) (line string, ok bool) {
 	as, args := cmp.Or(c.As, "root"), c.Argv[1:]
 	text := strings.Join(args, " ")
 	if !plainUser.MatchString(user) || !plainUser.MatchString(as) || !plainProgram.MatchString(program) {
@@ -196,6 +197,6 @@ func rule(user, program string, c host.Command) (line string, ok bool) {
 }
 
 // isRoot reports whether --ssh has a shell as root on a host, so that no rule is needed.
-func isRoot(ctx context.Context, way host.Transport, name string) bool {
+func isRoot(ctx context.Context, way transport.Transport, name string) bool {
 	return remote.NoRoot(ctx, way, name) == nil
 }

@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // ReadActivity returns which processes work on a node's data.
-func ReadActivity(ctx context.Context, w Transport, name string, facts Facts) (model.Activity, error) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadActivity(ctx context.Context, w transport.Transport, name string, facts Facts) (model.Activity, error) {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	if c, err := r.container(); err != nil || (c != nil && c.Status != container.Running) {
 		return model.Activity{}, err
 	}
@@ -84,10 +85,10 @@ func pidsOf(list []process, wanted func(process) bool) (pids []string) {
 }
 
 // ReadIO sums what processes have read and written. All but the first may have ended.
-func ReadIO(ctx context.Context, w Transport, name string, pids []string) (sum model.IO, err error) {
+func ReadIO(ctx context.Context, w transport.Transport, name string, pids []string) (sum model.IO, err error) {
 	for i, pid := range pids {
-		out, err := w.Run(ctx, name, reading("cat", "/proc/"+pid+"/io"))
-		if i > 0 && kindOf(err) == Failed {
+		out, err := w.Run(ctx, name, transport.Reading("cat", "/proc/"+pid+"/io"))
+		if i > 0 && transport.KindOf(err) == transport.Failed {
 			continue
 		}
 		if err != nil {
@@ -109,9 +110,9 @@ func ReadIO(ctx context.Context, w Transport, name string, pids []string) (sum m
 
 // TransferSize returns how much of a data directory an SST sends: no gcache, no binary logs, and only by rsync the redo
 // log.
-func TransferSize(ctx context.Context, w Transport, name, dir string, rsync bool) Part[int64] {
-	r := reader{ctx: ctx, transport: w, host: name}
-	files, err := r.listData(cleanPath(dir))
+func TransferSize(ctx context.Context, w transport.Transport, name, dir string, rsync bool) Part[int64] {
+	r := Reader{ctx: ctx, transport: w, host: name}
+	files, err := r.ListData(cleanPath(dir))
 	if err != nil {
 		return SizeOf(ctx, w, name, cleanPath(dir))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,8 +25,8 @@ type SSTEncryption struct {
 }
 
 // ReadCapacity reads a host. It changes nothing there.
-func ReadCapacity(ctx context.Context, w Transport, name string, facts Facts) Capacity {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadCapacity(ctx context.Context, w transport.Transport, name string, facts Facts) Capacity {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	options := r.unprinted()
 	return Capacity{
 		Memory: r.memory(), Disk: r.disk(r.dataDir(r.options())), SST: r.sstEncryption(),
@@ -33,7 +34,7 @@ func ReadCapacity(ctx context.Context, w Transport, name string, facts Facts) Ca
 	}
 }
 
-func (r *reader) memory() Part[int64] {
+func (r *Reader) memory() Part[int64] {
 	text, err := r.run("cat", "/proc/meminfo")
 	if err != nil {
 		return unknownErr[int64](err)
@@ -46,12 +47,12 @@ func (r *reader) memory() Part[int64] {
 	return unknown[int64]("/proc/meminfo has no MemTotal")
 }
 
-func (r *reader) sstEncryption() Part[SSTEncryption] {
+func (r *Reader) sstEncryption() Part[SSTEncryption] {
 	server := "mysqld"
 	if r.facts.Flavour == model.FlavourMariaDB {
 		server = "--mysqld" // all groups that the server reads
 	}
-	text, err := r.run(withDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
+	text, err := r.run(WithDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
 	if err != nil {
 		return unknownErr[SSTEncryption](err)
 	}

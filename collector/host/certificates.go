@@ -7,20 +7,21 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/grouptls"
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // certificateBlock matches a certificate and nothing else: its file may hold the private key too.
 const certificateBlock = "-----BEGIN.CERTIFICATE-----[^-]+-----END.CERTIFICATE-----"
 
 // ReadCertificates returns the certificates in a file on a host. Nothing else in the file leaves the host.
-func ReadCertificates(ctx context.Context, w Transport, name string, facts Facts, file string) Part[[]*x509.Certificate] {
+func ReadCertificates(ctx context.Context, w transport.Transport, name string, facts Facts, file string) Part[[]*x509.Certificate] {
 	if file != "" && !path.IsAbs(file) && facts.DataDir != "" { // the server works in its data directory
 		file = path.Join(facts.DataDir, file)
 	}
 	if cleanPath(file) == "" {
 		return unknown[[]*x509.Certificate]("its path is not absolute")
 	}
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	text, err := r.asServer("grep", "-azoE", "-e", certificateBlock, file)
 	if err != nil {
 		return unknownErr[[]*x509.Certificate](err)
@@ -33,9 +34,9 @@ func ReadCertificates(ctx context.Context, w Transport, name string, facts Facts
 }
 
 // Presented returns the certificates that a group port presents to a host.
-func Presented(ctx context.Context, w Transport, name string, facts Facts, endpoint string) ([]*x509.Certificate, error) {
-	out, err := w.Run(ctx, name, readingAs(facts.account(), "openssl", "s_client", "-showcerts", "-connect", endpoint))
-	if out == nil || err != nil && kindOf(err) != Failed { // the handshake itself fails, for want of a client certificate
+func Presented(ctx context.Context, w transport.Transport, name string, facts Facts, endpoint string) ([]*x509.Certificate, error) {
+	out, err := w.Run(ctx, name, transport.ReadingAs(facts.Account(), "openssl", "s_client", "-showcerts", "-connect", endpoint))
+	if out == nil || err != nil && transport.KindOf(err) != transport.Failed { // the handshake itself fails, for want of a client certificate
 		return nil, err
 	}
 	return grouptls.Parse(out.Stdout)

@@ -8,22 +8,23 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // container returns the node's container if docker or podman runs the server as its command, and else nil.
-func (r *reader) container() (*container.Container, error) {
+func (r *Reader) container() (*container.Container, error) {
 	return r.transport.ServerContainer(r.ctx, r.host)
 }
 
 // containerServer returns the server of a container. Its process is not always there to see: the entrypoint may be at work
 // still, or the restart policy about to start it. So only a stopped container has a stopped server.
-func (r *reader) containerServer(c *container.Container, dir Part[DataDir]) Part[Server] {
-	e := r.transport.engine(r.host)
+func (r *Reader) containerServer(c *container.Container, dir Part[DataDir]) Part[Server] {
+	e := r.transport.Engine(r.host)
 	if c.Status == container.Stopped && c.Restarts {
 		// Podman calls a container stopped between two turns of a crash loop.
-		r.pause()
-		now, err := e.inspect(r.ctx)
+		r.Pause()
+		now, err := e.Inspect(r.ctx)
 		if err != nil {
 			return unknownErr[Server](err)
 		}
@@ -62,25 +63,25 @@ func (r *reader) containerServer(c *container.Container, dir Part[DataDir]) Part
 }
 
 // usersOf returns the names of the running containers that have a volume, which may be nil.
-func (r *reader) usersOf(e *engine, m *container.Mount) ([]string, error) {
+func (r *Reader) usersOf(e *transport.Engine, m *container.Mount) ([]string, error) {
 	if m == nil {
 		return nil, nil
 	}
-	names, err := e.run(r.ctx, "ps", "--filter=volume="+cmp.Or(m.Name, m.Source), "--format={{.Names}}")
+	names, err := e.Run(r.ctx, "ps", "--filter=volume="+cmp.Or(m.Name, m.Source), "--format={{.Names}}")
 	return strings.Fields(string(names)), err
 }
 
 // otherServer returns why a server in one of these containers may be using the data, or "". That is how people bootstrap by hand.
-func (r *reader) otherServer(e *engine, names []string) string {
+func (r *Reader) otherServer(e *transport.Engine, names []string) string {
 	for _, name := range names {
-		if strings.HasPrefix(name, readerName) || CheckName(name) != "" {
+		if strings.HasPrefix(name, transport.ReaderPrefix) || transport.CheckName(name) != "" {
 			continue
 		}
-		table, err := e.run(r.ctx, "top", name)
+		table, err := e.Run(r.ctx, "top", name)
 		runs := slices.ContainsFunc(strings.Fields(string(table)), func(word string) bool {
 			return slices.Contains(serverNames, path.Base(word))
 		})
-		if runs || err != nil && kindOf(err) != ContainerStopped && kindOf(err) != Unreachable {
+		if runs || err != nil && transport.KindOf(err) != transport.ContainerStopped && transport.KindOf(err) != transport.Unreachable {
 			return "the container " + name + " has the volume of its data, and may run a server on it"
 		}
 	}
@@ -115,13 +116,13 @@ func containerUnit(c *container.Container) Unit {
 
 // runningUnit reads the command line and the environment of a server that nothing but its own command is known to start:
 // the first process of a container that no runtime is asked about, or one that was started by hand.
-func (r *reader) runningUnit() Unit {
-	contained := r.transport.InContainer() && r.transport.engine(r.host) == nil // else it is used like a host
+func (r *Reader) runningUnit() Unit {
+	contained := r.transport.InContainer() && r.transport.Engine(r.host) == nil // else it is used like a host
 	if !contained && !r.facts.ByHand {
 		return Unit{}
 	}
 	list, _ := r.processList()
-	server, _ := r.processes(r.dataDir(r.options()))
+	server, _ := r.Processes(r.dataDir(r.options()))
 	pid := server.Value.PID
 	if pid == "" || r.isWrapped(pid, list) {
 		return Unit{}
@@ -144,7 +145,7 @@ func (r *reader) runningUnit() Unit {
 
 // isWrapped reports whether a server may be the child of mysqld_safe. Init scripts and Pacemaker start it that way, and decide
 // anew each time.
-func (r *reader) isWrapped(pid string, list []process) bool {
+func (r *Reader) isWrapped(pid string, list []process) bool {
 	wrappers := slices.DeleteFunc(slices.Clone(list), func(p process) bool { return p.pid == "1" || !strings.HasSuffix(p.name, "safe") })
 	if len(wrappers) == 0 {
 		return false
@@ -160,17 +161,17 @@ var shims = []string{"tini", "docker-init", "podman-init", "catatonit", "dumb-in
 func (p process) isShim() bool { return p.pid == "1" && slices.Contains(shims, p.name) }
 
 // insideContainer reports whether commands run in a container, by the files that docker, podman and Kubernetes put there.
-func (r *reader) insideContainer() bool {
+func (r *Reader) insideContainer() bool {
 	found, _ := r.run("sh", "-c", "ls -d /.dockerenv /run/.containerenv /run/secrets/kubernetes.io 2>/dev/null; :")
 	return found != ""
 }
 
 // ownOptionFile returns an option file that was changed inside the container, where no helper sees it; or "".
-func (r *reader) ownOptionFile(c *container.Container) (string, error) {
+func (r *Reader) ownOptionFile(c *container.Container) (string, error) {
 	if container.IsBitnami(c.Env) {
 		return "", nil
 	}
-	changes, err := r.transport.engine(r.host).run(r.ctx, "diff", c.ID)
+	changes, err := r.transport.Engine(r.host).Run(r.ctx, "diff", c.ID)
 	for line := range strings.Lines(string(changes)) {
 		_, file, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if path.Ext(file) == ".cnf" && !strings.HasPrefix(file, "/tmp/") && c.MountOf(file) == nil {
@@ -181,14 +182,14 @@ func (r *reader) ownOptionFile(c *container.Container) (string, error) {
 }
 
 // checkContainer adds what stopping the node's container would cost.
-func (r *reader) checkContainer(s *State) {
+func (r *Reader) checkContainer(s *State) {
 	c, err := r.container()
 	switch {
 	case err != nil:
 		s.OneWay = err.Error()
 		return
 	case c == nil:
-		if r.transport.engine(r.host) == nil && s.Unit.Value.Contained && r.transport.InContainer() {
+		if r.transport.Engine(r.host) == nil && s.Unit.Value.Contained && r.transport.InContainer() {
 			s.OneWay = "its container cannot be read once it is stopped: only those of docker and podman can"
 		}
 		return
@@ -203,14 +204,14 @@ func (r *reader) checkContainer(s *State) {
 }
 
 // whyOneWay returns why a container could not be read or started after a stop, or "".
-func (r *reader) whyOneWay(c *container.Container, dir Part[DataDir]) string {
+func (r *Reader) whyOneWay(c *container.Container, dir Part[DataDir]) string {
 	file, err := r.ownOptionFile(c)
 	const unreadable = "its container cannot be read once it is stopped: "
 	switch {
 	case c.Disposable != "":
 		return "its container is gone once it stops: " + c.Disposable
-	case noHelper(c) != "":
-		return unreadable + noHelper(c)
+	case transport.NoHelper(c) != "":
+		return unreadable + transport.NoHelper(c)
 	case dir.Known() && c.MountOf(dir.Value.Path) == nil:
 		return unreadable + dir.Value.Path + " is not in a volume"
 	case err != nil:
@@ -218,15 +219,15 @@ func (r *reader) whyOneWay(c *container.Container, dir Part[DataDir]) string {
 	case file != "":
 		return unreadable + file + " was changed inside it; mount that file instead"
 	}
-	if _, err := r.transport.engine(r.host).run(r.ctx, "image", "inspect", "--format={{.Id}}", c.Image); err != nil {
+	if _, err := r.transport.Engine(r.host).Run(r.ctx, "image", "inspect", "--format={{.Id}}", c.Image); err != nil {
 		return unreadable + "its image is gone, so create the container again: " + err.Error()
 	}
 	return ""
 }
 
 // containerLines returns the end of the container's output.
-func (r *reader) containerLines() Part[Log] {
-	out, err := r.transport.containerEnd(r.ctx, r.host, logLines)
+func (r *Reader) containerLines() Part[Log] {
+	out, err := r.transport.ContainerEnd(r.ctx, r.host, logLines)
 	if err != nil {
 		return unknownErr[Log](err)
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -26,7 +28,7 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 		"docker -H ssh://{host} exec mariadb":          "-H ssh://db1 logs --tail=6000 mariadb",
 		"kubectl -n shop exec -i {host} -c mariadb --": kubectl + " --previous\nWSREP: " + kubectl,
 	} {
-		way, facts := Transport{Prefix: strings.Fields(prefix)}, Facts{Flavour: model.FlavourMariaDB}
+		way, facts := transport.Transport{Prefix: strings.Fields(prefix)}, Facts{Flavour: model.FlavourMariaDB}
 		if h, err := ReadHistory(t.Context(), way, "db1", facts); err != nil || h.Text != "WSREP: "+want+"\n" {
 			t.Errorf("%s: %+v, %v", prefix, h, err)
 		}
@@ -37,8 +39,8 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 }
 
 func TestALogFileThatLeadsToTheOutputIsNotRead(t *testing.T) {
-	way := Transport{Prefix: dockerPrefix(t, `case "$*" in *readlink*/link.log) echo /dev/stdout;; *) exit 1;; esac`)}
-	r := &reader{ctx: t.Context(), transport: way, host: "db1"}
+	way := transport.Transport{Prefix: hosttest.DockerPrefix(t, `case "$*" in *readlink*/link.log) echo /dev/stdout;; *) exit 1;; esac`)}
+	r := &Reader{ctx: t.Context(), transport: way, host: "db1"}
 	for file, want := range map[string]bool{"/link.log": true, "/dev/stderr": true, "/plain.log": false} {
 		if r.isOutput(file) != want {
 			t.Error(file)
@@ -47,10 +49,10 @@ func TestALogFileThatLeadsToTheOutputIsNotRead(t *testing.T) {
 }
 
 func TestAContainerThatStartsAgainWhileItIsReadIsNotAnotherServer(t *testing.T) {
-	shorten(t, &retryPause, 0)
-	way := Transport{Prefix: dockerPrefix(t, `case $1 in container) `+looping("exited")+`;; ps) echo db1;; top) echo mariadbd;; *) exit 1;; esac`)}
-	r := &reader{ctx: t.Context(), transport: way, host: "db1"}
-	server, _ := r.processes(known(DataDir{Path: "/var/lib/mysql"}))
+	hosttest.Shorten(t, &retryPause, 0)
+	way := transport.Transport{Prefix: hosttest.DockerPrefix(t, `case $1 in container) `+hosttest.Looping("exited")+`;; ps) echo db1;; top) echo mariadbd;; *) exit 1;; esac`)}
+	r := &Reader{ctx: t.Context(), transport: way, host: "db1"}
+	server, _ := r.Processes(known(DataDir{Path: "/var/lib/mysql"}))
 	if !server.Known() || !server.Value.Running || !server.Value.Loops {
 		t.Errorf("%+v", server)
 	}

@@ -8,15 +8,17 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // A copy is a sibling of the data directory. What the server keeps elsewhere goes to a second one, with its whole path.
 const (
 	copyMark        = ".galeratop-"
 	stampLayout     = "20060102T150405Z"
-	elsewhereSuffix = ".elsewhere"
-	// copyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
-	copyDirSuffix = ".galeratop-copies"
+	ElsewhereSuffix = ".elsewhere"
+	// CopyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
+	CopyDirSuffix = ".galeratop-copies"
 )
 
 var copyForm = regexp.MustCompile(`^(/.+)\.galeratop-(\d{8}T\d{6}Z)(\.elsewhere.*)?$`)
@@ -46,36 +48,36 @@ func (d *Data) copyVolume(stamp string) string {
 	return d.Container + ".galeratop-" + stamp
 }
 
-// firstDifference returns a file of the data that is not the same in a copy, or "". cp sets the time of a file last, so
+// FirstDifference returns a file of the data that is not the same in a copy, or "". cp sets the time of a file last, so
 // one with the size and time of the original is complete, and up to date.
-func (r *reader) firstDifference(files listing, elsewhere []string, copyDir string) (string, error) {
-	copied, err := r.listData(copyDir)
+func (r *Reader) FirstDifference(files Listing, elsewhere []string, copyDir string) (string, error) {
+	copied, err := r.ListData(copyDir)
 	if differs := files.firstNotIn(copied); err != nil || differs != "" || len(elsewhere) == 0 {
 		return strings.TrimPrefix(differs, "/"), err
 	}
-	if files, err = r.list(r.facts.account(), "", elsewhere...); err != nil {
+	if files, err = r.list(r.facts.Account(), "", elsewhere...); err != nil {
 		return "", err
 	}
-	copied, err = r.list(r.facts.account(), copyDir+elsewhereSuffix, copyDir+elsewhereSuffix)
+	copied, err = r.list(r.facts.Account(), copyDir+ElsewhereSuffix, copyDir+ElsewhereSuffix)
 	return files.firstNotIn(copied), err
 }
 
 // copies returns the copies beside a data directory, the oldest first, and whether a link there leads to others.
-func (r *reader) copies(dir string) (all []string, linked bool, err error) {
-	names, err := r.exec(Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
+func (r *Reader) copies(dir string) (all []string, linked bool, err error) {
+	names, err := r.Exec(transport.Command{Argv: []string{"ls", "-1A", path.Dir(dir)}, OnlyReads: true, AnyUser: true})
 	for name := range strings.SplitSeq(names, "\n") {
 		if found := copyForm.FindStringSubmatch(path.Join(path.Dir(dir), name)); found != nil && found[1] == dir {
 			all = append(all, found[0])
 		}
-		linked = linked || name == path.Base(dir)+copyDirSuffix
+		linked = linked || name == path.Base(dir)+CopyDirSuffix
 	}
 	slices.Sort(all)
 	return all, linked, err
 }
 
 // KeptCopies returns the copies beside Facts.DataDir, and in the last Facts.CopyDir. Their paths need no quoting.
-func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]string, error) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func KeptCopies(ctx context.Context, w transport.Transport, name string, facts Facts) ([]string, error) {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	resolved, err := r.run("readlink", "-f", path.Clean(facts.DataDir))
 	if err != nil {
 		return nil, err
@@ -83,19 +85,19 @@ func KeptCopies(ctx context.Context, w Transport, name string, facts Facts) ([]s
 	dir := strings.TrimSpace(resolved)
 	all, linked, err := r.copies(dir)
 	if linked {
-		others, _, _ := r.copies(path.Join(dir+copyDirSuffix, path.Base(dir))) // that disk may be gone
+		others, _, _ := r.copies(path.Join(dir+CopyDirSuffix, path.Base(dir))) // that disk may be gone
 		all = append(all, others...)
 	}
 	return slices.DeleteFunc(all, func(dir string) bool { return !dirForm.MatchString(dir) }), err
 }
 
 // newestCopyWith returns the newest copy if it has these files and those elsewhere as they are now, and else "".
-func (r *reader) newestCopyWith(d *Data, files listing) string {
+func (r *Reader) newestCopyWith(d *Data, files Listing) string {
 	if len(d.Copies) == 0 || d.Container != "" {
 		return ""
 	}
-	newest := strings.TrimSuffix(d.Copies[len(d.Copies)-1], elsewhereSuffix)
-	if differs, err := r.firstDifference(files, d.Elsewhere, newest); err != nil || differs != "" {
+	newest := strings.TrimSuffix(d.Copies[len(d.Copies)-1], ElsewhereSuffix)
+	if differs, err := r.FirstDifference(files, d.Elsewhere, newest); err != nil || differs != "" {
 		return ""
 	}
 	return newest

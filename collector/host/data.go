@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // Data describes the data directory for copying it or changing its files.
@@ -39,8 +41,8 @@ type Data struct {
 	Reusable string `json:"-"`
 	// Unreplicated lists the tables with rows whose engine Galera does not replicate, if its files can be listed.
 	Unreplicated []string `json:"-"`
-	// move is zero if the data can only be copied.
-	move movePlan `json:"-"`
+	// MovePlan is zero if the data can only be copied.
+	MovePlan MovePlan `json:"-"`
 
 	stopped bool   // the server, at the last inspection
 	copyDir string // without symbolic links; "" for the parent directory
@@ -53,19 +55,19 @@ func (d *Data) Parent() string { return cmp.Or(d.copyDir, path.Dir(d.Dir)) }
 func (d *Data) copyStem() string { return path.Join(d.Parent(), path.Base(d.Dir)) }
 
 // copyDir resolves Facts.CopyDir, or says why it cannot take copies of the data directory.
-func (r *reader) copyDir(data string) (dir, fault string) {
+func (r *Reader) copyDir(data string) (dir, fault string) {
 	if r.facts.CopyDir == "" {
 		return "", ""
 	}
 	resolved, err := r.run("readlink", "-f", r.facts.CopyDir)
 	if dir = strings.TrimSpace(resolved); err == nil {
-		_, err = r.listDir(dir + "/")
+		_, err = r.ListDir(dir + "/")
 	}
 	switch {
 	case err != nil:
 		return "", r.facts.CopyDir + " is not a directory that can be read: " + err.Error()
 	case !dirForm.MatchString(r.facts.CopyDir) || !dirForm.MatchString(dir):
-		return "", quote(r.facts.CopyDir) + " is not a plain absolute path"
+		return "", transport.Quote(r.facts.CopyDir) + " is not a plain absolute path"
 	case strings.HasPrefix(dir+"/", data+"/"):
 		return "", dir + " is in the data directory, which an SST empties"
 	}
@@ -73,7 +75,7 @@ func (r *reader) copyDir(data string) (dir, fault string) {
 }
 
 // survey adds what the other parts of an inspection are needed for. A poll repeats it only if the server has stopped.
-func (r *reader) survey(s *State) {
+func (r *Reader) survey(s *State) {
 	if !s.DataDir.Known() || r.fatalErr() != nil {
 		return
 	}
@@ -85,20 +87,20 @@ func (r *reader) survey(s *State) {
 	if !justStopped {
 		return
 	}
-	d.Reusable, d.Unreplicated, d.move = "", nil, movePlan{}
+	d.Reusable, d.Unreplicated, d.MovePlan = "", nil, MovePlan{}
 	if !s.Data.Known() {
 		return
 	}
-	if files, err := r.listData(d.Dir); err == nil {
+	if files, err := r.ListData(d.Dir); err == nil {
 		d.Reusable, d.Unreplicated = r.newestCopyWith(d, files), files.unreplicated()
-		d.move = r.planMove(s, files)
+		d.MovePlan = r.planMove(s, files)
 	}
-	if d.move.complete {
-		d.Reusable = d.move.resumes
+	if d.MovePlan.complete {
+		d.Reusable = d.MovePlan.Resumes
 	}
 }
 
-func (r *reader) data(dir Part[DataDir]) Part[Data] {
+func (r *Reader) data(dir Part[DataDir]) Part[Data] {
 	if !dir.Known() {
 		return unknown[Data](dir.Unknown)
 	}
@@ -107,7 +109,7 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 		return unknownErr[Data](err)
 	}
 	d := Data{Dir: strings.TrimSpace(resolved), Size: -1}
-	if why := unsafeDir(d.Dir); why != "" {
+	if why := UnsafeDir(d.Dir); why != "" {
 		return unknown[Data](why)
 	}
 	d.copyDir, d.CopyFault = r.copyDir(d.Dir)
@@ -118,7 +120,7 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 		return known(d)
 	}
 	d.Copies = copies
-	if d.Owner, err = r.owner(d.Dir); err != nil {
+	if d.Owner, err = r.Owner(d.Dir); err != nil {
 		return unknownErr[Data](err)
 	}
 	text, err := r.run("df", "-Pk", d.Parent())
@@ -132,28 +134,28 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if d.Outside, err = r.outside(d.Dir); err != nil {
 		return unknownErr[Data](err)
 	}
-	if size, err := r.size(d.Dir); err == nil {
+	if size, err := r.Size(d.Dir); err == nil {
 		d.Size = size
 	}
 	return known(d)
 }
 
-// owner returns the user, group and mode of a path.
-func (r *reader) owner(at string) (string, error) {
+// Owner returns the user, group and mode of a path.
+func (r *Reader) Owner(at string) (string, error) {
 	text, err := r.run("stat", "-c", "%U:%G %a", at)
 	return strings.TrimSpace(text), err
 }
 
 // outside lists symbolic links, and the link files of tablespaces elsewhere.
-func (r *reader) outside(dir string) ([]string, error) {
+func (r *Reader) outside(dir string) ([]string, error) {
 	text, err := r.run("find", dir, "(", "-type", "l", "-o", "-name", "*.isl", ")")
 	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' }), err
 }
 
-// size returns a directory's disk usage in bytes.
-func (r *reader) size(dir string) (int64, error) {
+// Size returns a directory's disk usage in bytes.
+func (r *Reader) Size(dir string) (int64, error) {
 	text, err := r.run("du", "-sk", dir)
-	if kindOf(err) == Failed { // as when a file vanishes meanwhile
+	if transport.KindOf(err) == transport.Failed { // as when a file vanishes meanwhile
 		text, err = r.run("du", "-sk", dir)
 	}
 	if err != nil {
@@ -165,8 +167,8 @@ func (r *reader) size(dir string) (int64, error) {
 }
 
 // DataSize returns the disk usage of a node's data directory in bytes.
-func DataSize(ctx context.Context, w Transport, name string, facts Facts) Part[int64] {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func DataSize(ctx context.Context, w transport.Transport, name string, facts Facts) Part[int64] {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	var options Part[Options]
 	if facts.DataDir == "" {
 		options = r.options()
@@ -188,11 +190,11 @@ var systemDirs = []string{
 	"/usr", "/usr/bin", "/usr/lib", "/usr/local", "/usr/sbin", "/usr/share", "/var", "/var/cache", "/var/lib", "/var/log", "/var/run", "/var/spool", "/var/tmp",
 }
 
-// unsafeDir returns why nothing may be changed in dir, or "".
-func unsafeDir(dir string) string {
+// UnsafeDir returns why nothing may be changed in dir, or "".
+func UnsafeDir(dir string) string {
 	switch {
 	case !dirForm.MatchString(dir) || path.Clean(dir) != dir:
-		return quote(dir) + " is not a plain absolute path to a directory of its own: nothing is changed there"
+		return transport.Quote(dir) + " is not a plain absolute path to a directory of its own: nothing is changed there"
 	case slices.Contains(systemDirs, dir):
 		return dir + " belongs to the system: nothing is changed there"
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // usualDataDir is that of most packages. It is believed only if the server program cannot be asked, and it holds data.
@@ -29,7 +31,7 @@ type builtIn struct {
 const builtInTTL = 20 * time.Second
 
 // builtInDataDir returns the data directory of a server whose options name none.
-func (r *reader) builtInDataDir() Part[DataDir] {
+func (r *Reader) builtInDataDir() Part[DataDir] {
 	last := r.transport.Memo(r.host)
 	told, _ := last.Load().(*builtIn)
 	if told == nil || told.dir == "" || time.Since(told.at) > builtInTTL {
@@ -39,18 +41,18 @@ func (r *reader) builtInDataDir() Part[DataDir] {
 	if told.dir != "" {
 		return known(DataDir{told.dir, "the default of the server program"})
 	}
-	names, _ := r.listDir(usualDataDir)
-	if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(dataMarks, name) }) {
+	names, _ := r.ListDir(usualDataDir)
+	if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(DataMarks, name) }) {
 		return known(DataDir{usualDataDir, "no option says otherwise"})
 	}
 	return unknown[DataDir]("the server program does not tell its default: set datadir in its option files")
 }
 
-func (r *reader) askDataDir() string {
+func (r *Reader) askDataDir() string {
 	for _, printer := range printers[r.facts.Flavour] {
-		c := Command{Argv: append([]string{printer[0]}, printDefaults...), OnlyReads: true, AnyUser: true, stopped: r.stopped}
+		c := transport.Command{Argv: append([]string{printer[0]}, printDefaults...), OnlyReads: true, AnyUser: true, Stopped: r.stopped}
 		out, _ := r.transport.Run(r.ctx, r.host, c) // it fails if it may not enter the directory, but prints it
-		if found := printedDataDir.FindSubmatch(cmp.Or(out, &Output{}).Stdout); found != nil {
+		if found := printedDataDir.FindSubmatch(cmp.Or(out, &transport.Output{}).Stdout); found != nil {
 			return cleanPath(string(found[1]))
 		}
 	}
@@ -59,13 +61,13 @@ func (r *reader) askDataDir() string {
 
 // errorLogOf returns log_error as the server completes it: without a value it is named after the host, and without an
 // extension it gets .err.
-func (r *reader) errorLogOf(options map[string]string) string {
+func (r *Reader) errorLogOf(options map[string]string) string {
 	file := options["log_error"]
 	switch file {
 	case "0": // skip_log_error
 		return ""
 	case "1":
-		own, _ := r.exec(Command{Argv: []string{"uname", "-n"}, OnlyReads: true, AnyUser: true})
+		own, _ := r.Exec(transport.Command{Argv: []string{"uname", "-n"}, OnlyReads: true, AnyUser: true})
 		return cmp.Or(options["log_basename"], strings.TrimSpace(own)) + ".err"
 	}
 	if file != "" && path.Ext(file) == "" {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -52,23 +53,23 @@ var mysqlPrinters = [][]string{{"mysqld", "{defaults}", "{arguments}", noDataDir
 var mysqlCheck = []string{"mysqld", "{defaults}", "{arguments}", noProvider, "--validate-config"}
 
 // ReadEffective asks the server binary for its options, without starting it or touching the data directory.
-func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) Part[Effective] {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
-	var last error = &Error{Host: name, Kind: NoTransport, Text: "the server type is not known"}
+func ReadEffective(ctx context.Context, w transport.Transport, name string, facts Facts) Part[Effective] {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
+	var last error = &transport.Error{Host: name, Kind: transport.NoTransport, Text: "the server type is not known"}
 	for _, words := range printers[facts.Flavour] {
-		argv := withDefaults(words, &facts)
+		argv := WithDefaults(words, &facts)
 		if facts.ReadAs != "" {
 			argv = append([]string{"runuser", "-u", facts.ReadAs, "--"}, argv...)
 		}
-		out, err := w.Run(ctx, name, reading(argv...))
-		if kindOf(err) == Missing {
+		out, err := w.Run(ctx, name, transport.Reading(argv...))
+		if transport.KindOf(err) == transport.Missing {
 			last = err
 			continue
 		}
-		if err != nil && (out == nil || kindOf(err) != Failed) {
+		if err != nil && (out == nil || transport.KindOf(err) != transport.Failed) {
 			return unknownErr[Effective](err)
 		}
-		e := Effective{Source: Line(argv)}
+		e := Effective{Source: transport.Line(argv)}
 		e.Values, e.Unclear = resolveOptions(r.printedOptions(string(out.Stdout)), facts.Flavour)
 		if err != nil {
 			e.Faults = faults(string(out.Stderr))
@@ -79,7 +80,7 @@ func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) P
 			e.Faults = r.validate()
 		}
 		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
-			return unknownErr[Effective](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "the server printed neither its options nor any error"})
+			return unknownErr[Effective](&transport.Error{Host: name, Kind: transport.Failed, Command: transport.Line(argv), Text: "the server printed neither its options nor any error"})
 		}
 		maps.Copy(e.Values, r.unprinted())
 		return known(e)
@@ -88,7 +89,7 @@ func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) P
 }
 
 // unprinted returns the options that only the files tell: --help lacks the filters, and shows innodb as on whatever they say.
-func (r *reader) unprinted() map[string]string {
+func (r *Reader) unprinted() map[string]string {
 	text, _, _ := r.printOptions() // Inspect reports it if the files cannot be read
 	values := map[string]string{}
 	eachOption(text, func(name, value string) {
@@ -105,9 +106,9 @@ func (r *reader) unprinted() map[string]string {
 }
 
 // validate returns the errors from MySQL 8's --validate-config.
-func (r *reader) validate() []string {
-	out, err := r.transport.Run(r.ctx, r.host, reading(withDefaults(mysqlCheck, &r.facts)...))
-	if kindOf(err) != Failed || out == nil {
+func (r *Reader) validate() []string {
+	out, err := r.transport.Run(r.ctx, r.host, transport.Reading(WithDefaults(mysqlCheck, &r.facts)...))
+	if transport.KindOf(err) != transport.Failed || out == nil {
 		return nil
 	}
 	return faults(string(out.Stderr))

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -114,7 +115,7 @@ func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	for range testkit.ShortCount(12) {
 		facts := Facts{Flavour: model.FlavourMariaDB, DefaultsFile: randomFiles(t, random)}
-		effective := ReadEffective(t.Context(), Transport{Prefix: []string{}}, "", facts)
+		effective := ReadEffective(t.Context(), transport.Transport{Prefix: []string{}}, "", facts)
 		if !effective.Known() || effective.Value.Faults != nil {
 			t.Fatalf("%+v", effective)
 		}

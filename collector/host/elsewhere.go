@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -65,13 +66,13 @@ func (s *State) notInside(paths []string) (outside []string) {
 }
 
 // linkCommand prints where the symbolic links in a data directory lead, and the link files of DATA DIRECTORY.
-func linkCommand(dir, owner string) Command {
-	return readingAs(owner, "find", dir, "-name", "lost+found", "-prune", "-o", "-type", "l",
+func linkCommand(dir, owner string) transport.Command {
+	return transport.ReadingAs(owner, "find", dir, "-name", "lost+found", "-prune", "-o", "-type", "l",
 		"-exec", "readlink", "-f", "{}", "+", "-o", "-name", "*.isl", "-exec", "grep", "-h", "^/", "{}", "+")
 }
 
 // findElsewhere returns the files and directories outside the data directory that belong to the data.
-func (r *reader) findElsewhere(s *State) (found []string, err error) {
+func (r *Reader) findElsewhere(s *State) (found []string, err error) {
 	for _, pattern := range s.places() {
 		names, err := r.asServer("ls", "-1A", path.Dir(pattern))
 		if err != nil {
@@ -84,7 +85,7 @@ func (r *reader) findElsewhere(s *State) (found []string, err error) {
 		}
 	}
 	if len(s.Data.Value.Outside) > 0 {
-		targets, err := r.exec(linkCommand(s.Data.Value.Dir, r.facts.account()))
+		targets, err := r.Exec(linkCommand(s.Data.Value.Dir, r.facts.Account()))
 		if err != nil {
 			return nil, err
 		}
@@ -97,7 +98,7 @@ func (r *reader) findElsewhere(s *State) (found []string, err error) {
 const mostElsewhere = 1500
 
 // addElsewhere notes which files outside the data directory a copy takes along, or else which ones it would miss.
-func (r *reader) addElsewhere(s *State) {
+func (r *Reader) addElsewhere(s *State) {
 	d := &s.Data.Value
 	d.Elsewhere, d.ElsewhereSize, d.Missed = nil, 0, slices.Concat(s.places(), d.Outside)
 	if !s.Options.Known() {
@@ -118,7 +119,7 @@ func (r *reader) addElsewhere(s *State) {
 	if d.Missed = found; len(found) == 0 || len(found) > mostElsewhere {
 		return
 	}
-	if files, err := r.list(r.facts.account(), "", found...); err == nil {
+	if files, err := r.list(r.facts.Account(), "", found...); err == nil {
 		d.Elsewhere, d.ElsewhereSize, d.Missed = found, files.size(), nil
 	}
 }

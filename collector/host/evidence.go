@@ -10,17 +10,18 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
 // ReadEvidence is ReadHistory with what else may explain a failed start or transfer. absent says that the node is down
 // or joining; of the others, only the disk is read beside the log. The evidence is nil only if the host cannot be reached.
-func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, absent bool) (*History, *errorlog.Host, error) {
+func ReadEvidence(ctx context.Context, w transport.Transport, name string, facts Facts, absent bool) (*History, *errorlog.Host, error) {
 	w = w.Visiting()
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	// The log has a reader of its own, which goes on after a refusal.
-	logs := reader{ctx: ctx, transport: w, host: name, facts: facts}
+	logs := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	h := &errorlog.Host{Log: "the container's log"}
 	var history *History
 	var err error
@@ -35,7 +36,7 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 		})
 	})
 	reading.Go(func() {
-		if held, gap := r.hold(); gap == "" {
+		if held, gap := r.Hold(); gap == "" {
 			h.Hold = held
 		}
 	})
@@ -45,10 +46,10 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 	}
 	disk, server := r.disk(dir), Part[Server]{}
 	if absent {
-		server, _ = r.processes(dir)
+		server, _ = r.Processes(dir)
 	}
-	if dir.Known() && w.TakesNotes() {
-		names, _ := r.listDir(dir.Value.Path)
+	if dir.Known() && TakesNotes(w) {
+		names, _ := r.ListDir(dir.Value.Path)
 		h.Notes = r.notes(dir.Value.Path, names)
 	}
 	reading.Wait()
@@ -78,7 +79,7 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 }
 
 // examine adds what the error log of an absent node leaves open.
-func (r *reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir], zone *time.Location) {
+func (r *Reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir], zone *time.Location) {
 	if server.Known() {
 		h.Running, h.Gone = server.Value.Running, !server.Value.Running
 	} else {
@@ -103,14 +104,14 @@ func (r *reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir
 
 // noteUnread records a refusal. A program that the host lacks has no log either.
 func noteUnread(h *errorlog.Host, what string, err error) {
-	if kindOf(err) == Denied {
+	if transport.KindOf(err) == transport.Denied {
 		h.Unread = append(h.Unread, what+": "+err.Error())
 	}
 }
 
-func (r *reader) kernelLog(h *errorlog.Host, zone *time.Location) {
+func (r *Reader) kernelLog(h *errorlog.Host, zone *time.Location) {
 	text, err := r.run("journalctl", "--no-pager", "-o", "short-iso", "-n", "2000", "-k")
-	if kindOf(err) != Denied && !strings.Contains(text, " kernel: ") {
+	if transport.KindOf(err) != transport.Denied && !strings.Contains(text, " kernel: ") {
 		text, err = r.run("dmesg", "--time-format", "iso", "--level", "err")
 	}
 	noteUnread(h, "the kernel's log", err)
@@ -121,7 +122,7 @@ func (r *reader) kernelLog(h *errorlog.Host, zone *time.Location) {
 var backupLogNames = []string{"mariabackup.backup.log", "mariabackup.prepare.log", "mariabackup.move.log", "innobackup.backup.log"}
 
 // backupLogs reads those that exist, with one command that sudoers can name.
-func (r *reader) backupLogs(h *errorlog.Host, dir Part[DataDir], zone *time.Location) {
+func (r *Reader) backupLogs(h *errorlog.Host, dir Part[DataDir], zone *time.Location) {
 	if !dir.Known() || r.fatalErr() != nil {
 		return
 	}
@@ -129,7 +130,7 @@ func (r *reader) backupLogs(h *errorlog.Host, dir Part[DataDir], zone *time.Loca
 	for _, name := range backupLogNames {
 		argv = append(argv, path.Join(dir.Value.Path, name))
 	}
-	out, err := r.transport.Run(r.ctx, r.host, readingAs(r.facts.account(), argv...))
+	out, err := r.transport.Run(r.ctx, r.host, transport.ReadingAs(r.facts.Account(), argv...))
 	noteUnread(h, "the backup tool's logs", err)
 	if out == nil {
 		return

@@ -7,19 +7,20 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Failure is the error from a stopped server's last start. Text is empty if no failure is known.
 type Failure struct {
-	At    string `json:"at,omitempty"` // in the log's time zone
-	Text  string `json:"text,omitempty"`
-	Cause Cause  `json:"cause,omitempty"`
+	At    string          `json:"at,omitempty"` // in the log's time zone
+	Text  string          `json:"text,omitempty"`
+	Cause transport.Cause `json:"cause,omitempty"`
 }
 
 // causeOf returns the cause that explains most of the errors in a text. A problem of the host also makes the data look
 // corrupt, so it comes first.
-func causeOf(text string) Cause {
+func causeOf(text string) transport.Cause {
 	var best *errorlog.Cause
 	for line := range strings.Lines(text) {
 		c := errorlog.Match(errorlog.Line{Text: line, Level: errorlog.Error})
@@ -30,7 +31,7 @@ func causeOf(text string) Cause {
 	if best == nil {
 		return ""
 	}
-	return Cause(best.ID)
+	return transport.Cause(best.ID)
 }
 
 // failureOf returns why the last start failed, if it did.
@@ -39,7 +40,7 @@ func failureOf(h *errorlog.Host) Failure {
 	if o.State != model.OutageFailed || o.Line == "" {
 		return Failure{}
 	}
-	f := Failure{Text: model.Printable(o.Line, lineLimit), Cause: Cause(o.Cause)}
+	f := Failure{Text: model.Printable(o.Line, lineLimit), Cause: transport.Cause(o.Cause)}
 	if f.Cause == model.CauseFiles {
 		f.Cause = "" // it may be the data or the host
 	}
@@ -61,7 +62,7 @@ func failureIn(log string) Failure {
 }
 
 // failure reads why a stopped server did not start, as far as its own host tells.
-func (r *reader) failure(s *State) Part[Failure] {
+func (r *Reader) failure(s *State) Part[Failure] {
 	if !s.Server.Known() || s.Server.Value.Running || !s.Log.Known() {
 		return Part[Failure]{}
 	}
@@ -95,27 +96,27 @@ const (
 
 // ExplainRecovery turns the error of a server that could not recover its position into Broken or StartBlocked, if its
 // output or a full disk says which it is.
-func (r *reader) ExplainRecovery(failed *Error, out *Output) {
+func (r *Reader) ExplainRecovery(failed *transport.Error, out *transport.Output) {
 	text := string(out.Stderr) + string(out.Stdout)
 	if why := corruptionError(text); why != "" {
-		failed.Kind, failed.Text = Broken, why
+		failed.Kind, failed.Text = transport.Broken, why
 	} else if f := failureIn(text); f.Text != "" {
-		failed.Kind, failed.Text, failed.Cause = StartBlocked, f.Text, f.Cause
+		failed.Kind, failed.Text, failed.Cause = transport.StartBlocked, f.Text, f.Cause
 	}
 	blameFullDisk(r, failed)
 }
 
 // blameFullDisk names a full disk as the cause of a recovery that has failed without one. galera_recovery keeps the
 // server's words in /tmp, so they are lost if that is full.
-func blameFullDisk(r *reader, failed *Error) {
-	unexplained := failed.Kind == Failed || (failed.Kind == StartBlocked && failed.Cause == "")
+func blameFullDisk(r *Reader, failed *transport.Error) {
+	unexplained := failed.Kind == transport.Failed || (failed.Kind == transport.StartBlocked && failed.Cause == "")
 	if !unexplained && failed.Cause != model.CauseSpace {
 		return
 	}
 	for _, dir := range []string{r.dataDir(r.options()).Value.Path, "/tmp"} {
-		text, _ := r.exec(Command{Argv: []string{"df", "-Pk", dir}, OnlyReads: true, AnyUser: dir == "/tmp"})
+		text, _ := r.Exec(transport.Command{Argv: []string{"df", "-Pk", dir}, OnlyReads: true, AnyUser: dir == "/tmp"})
 		if disk, err := ParseDF(text); err == nil && disk.Full() {
-			failed.Kind, failed.Cause = StartBlocked, model.CauseSpace
+			failed.Kind, failed.Cause = transport.StartBlocked, model.CauseSpace
 			failed.Text = "the disk of " + dir + " is full (" + failed.Text + ")"
 			return
 		}

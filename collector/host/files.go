@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,7 +18,7 @@ const transferTimeout = time.Hour
 
 // Files reads large files of a host as the server's user.
 type Files struct {
-	Transport Transport
+	Transport transport.Transport
 	Host      string
 	Facts     Facts
 }
@@ -29,7 +30,7 @@ func (f *Files) List(ctx context.Context, prefix string) (paths []string, err er
 	if cleanPath(prefix) == "" {
 		return nil, errors.New(model.Printable(prefix, 200) + " is not a plain path")
 	}
-	out, err := f.Transport.Run(ctx, f.Host, readingAs(f.Facts.account(), "ls", "-1t", dir))
+	out, err := f.Transport.Run(ctx, f.Host, transport.ReadingAs(f.Facts.Account(), "ls", "-1t", dir))
 	if err != nil {
 		return nil, err
 	}
@@ -45,8 +46,8 @@ func (f *Files) List(ctx context.Context, prefix string) (paths []string, err er
 func (f *Files) Open(ctx context.Context, file string) io.ReadCloser {
 	ctx, cancel := context.WithCancel(ctx)
 	from, to := io.Pipe()
-	c := readingAs(f.Facts.account(), "cat", file)
-	c.Timeout, c.stdout = transferTimeout, to
+	c := transport.ReadingAs(f.Facts.Account(), "cat", file)
+	c.Timeout, c.Stdout = transferTimeout, to
 	s := &fileStream{PipeReader: from, cancel: cancel}
 	s.running.Go(func() {
 		_, err := f.Transport.Run(ctx, f.Host, c)

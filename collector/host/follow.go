@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // Follower reads what is added to a server's log. It asks for a short end of the log and finds its place there by the text
@@ -16,7 +18,7 @@ type Follower struct {
 	Source string // the file, or whose output it is
 	Zone   *time.Location
 
-	tail    func(ctx context.Context, size int) (*Output, error)
+	tail    func(ctx context.Context, size int) (*transport.Output, error)
 	sizes   []int // what tail is asked for, ascending
 	byLines bool  // sizes count lines, not bytes
 	begun   bool
@@ -51,25 +53,25 @@ type Growth struct {
 }
 
 // Follow finds the log of a node's server. It reads none of it yet.
-func Follow(ctx context.Context, w Transport, name string, facts Facts) (*Follower, error) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func Follow(ctx context.Context, w transport.Transport, name string, facts Facts) (*Follower, error) {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	kind, source, err := r.logSource()
 	f := &Follower{Source: source, Zone: time.UTC, sizes: followLines, byLines: true}
 	contained := kind != "file" && w.InContainer()
 	switch {
 	case contained:
-		f.Source, f.tail = "the container's output", w.containerTail(name)
+		f.Source, f.tail = "the container's output", w.ContainerTail(name)
 	case err != nil:
 		return nil, err
 	case kind == "journal":
 		f.Source = "the journal of " + source
-		f.tail = func(ctx context.Context, lines int) (*Output, error) {
-			return w.Run(ctx, name, reading("journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(lines), "-u", source))
+		f.tail = func(ctx context.Context, lines int) (*transport.Output, error) {
+			return w.Run(ctx, name, transport.Reading("journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(lines), "-u", source))
 		}
 	default:
 		f.sizes, f.byLines = followBytes, false
-		f.tail = func(ctx context.Context, bytes int) (*Output, error) {
-			return w.Run(ctx, name, readingAs(facts.account(), "tail", "-c", strconv.Itoa(bytes), source))
+		f.tail = func(ctx context.Context, bytes int) (*transport.Output, error) {
+			return w.Run(ctx, name, transport.ReadingAs(facts.Account(), "tail", "-c", strconv.Itoa(bytes), source))
 		}
 	}
 	zone, err := r.run("date", "+%z")
@@ -83,7 +85,7 @@ func Follow(ctx context.Context, w Transport, name string, facts Facts) (*Follow
 }
 
 // TryFollow runs each command that only following a log needs, to see which of them the host refuses.
-func TryFollow(ctx context.Context, w Transport, name string, facts Facts) error {
+func TryFollow(ctx context.Context, w transport.Transport, name string, facts Facts) error {
 	f, err := Follow(ctx, w, name, facts)
 	if err != nil {
 		return err

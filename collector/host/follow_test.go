@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -20,7 +21,7 @@ type growingLog struct {
 	follower *Follower
 }
 
-func newGrowingLog(t *testing.T, way func(path string) (Transport, Facts)) *growingLog {
+func newGrowingLog(t *testing.T, way func(path string) (transport.Transport, Facts)) *growingLog {
 	t.Helper()
 	g := &growingLog{t: t, path: filepath.Join(t.TempDir(), "error.log")}
 	g.write("")
@@ -63,16 +64,16 @@ func (g *growingLog) expect(text string, why Break) Growth {
 	return got
 }
 
-func inFile(t *testing.T) func(string) (Transport, Facts) {
-	return func(path string) (Transport, Facts) { return fakeHost(t, `exec "$@"`), Facts{LogError: path} }
+func inFile(t *testing.T) func(string) (transport.Transport, Facts) {
+	return func(path string) (transport.Transport, Facts) { return fakeHost(t, `exec "$@"`), Facts{LogError: path} }
 }
 
 func TestFollowingGivesEachLineOnceAndCostsLittle(t *testing.T) {
-	inJournal := func(path string) (Transport, Facts) {
+	inJournal := func(path string) (transport.Transport, Facts) {
 		script := `[ "$1" = journalctl ] || exec "$@"; [ -s ` + path + ` ] || echo '-- No entries --'; tail -n "$6" ` + path
 		return fakeHost(t, script), Facts{LogError: "stderr", Flavour: model.FlavourMariaDB}
 	}
-	for name, way := range map[string]func(string) (Transport, Facts){"file": inFile(t), "journal": inJournal} {
+	for name, way := range map[string]func(string) (transport.Transport, Facts){"file": inFile(t), "journal": inJournal} {
 		g := newGrowingLog(t, way)
 		g.expect("", Unbroken)
 		random := rand.New(rand.NewPCG(1, 2))
@@ -124,7 +125,7 @@ func TestFollowingAStoppedContainerOrdersItsTwoStreams(t *testing.T) {
 	}
 	out, g := &growingLog{t: t, path: dir + "/out"}, &growingLog{t: t, path: dir + "/err"}
 	var err error
-	if g.follower, err = Follow(t.Context(), Transport{Prefix: []string{dir + "/docker", "exec", "{host}"}}, "db1", Facts{}); err != nil {
+	if g.follower, err = Follow(t.Context(), transport.Transport{Prefix: []string{dir + "/docker", "exec", "{host}"}}, "db1", Facts{}); err != nil {
 		t.Fatal(err)
 	}
 	g.expect(g.write("2026-11-23T12:00:00.1Z one\n")+out.write("2026-11-23T12:00:00.15Z two\n"), Unbroken)

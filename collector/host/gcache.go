@@ -26,7 +26,7 @@ func (s *State) CachePath(reported string) Part[string] {
 	}
 	file := s.cacheIn(written)
 	switch {
-	case !dirForm.MatchString(file) || unsafeDir(path.Dir(file)) != "":
+	case !dirForm.MatchString(file) || UnsafeDir(path.Dir(file)) != "":
 		return unknown[string]("gcache.name and gcache.dir give no plain path")
 	case said["gcache.name"] != "" && s.cacheIn(said) != file:
 		return unknown[string]("the server last said " + s.cacheIn(said) + ", its option files say " + file)
@@ -36,7 +36,7 @@ func (s *State) CachePath(reported string) Part[string] {
 
 // cacheIn returns the gcache file that the provider options name.
 func (s *State) cacheIn(options map[string]string) string {
-	file := cmp.Or(options["gcache.name"], cacheFile)
+	file := cmp.Or(options["gcache.name"], CacheFile)
 	if !path.IsAbs(file) {
 		file = cmp.Or(options["gcache.dir"], ".") + "/" + file
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/safe"
 )
 
@@ -59,13 +60,13 @@ else cat; fi | tail -c 900000`
 const endOfCounts = "end of counts"
 
 // ReadHistory reads the logs of the node's server.
-func ReadHistory(ctx context.Context, w Transport, name string, facts Facts) (*History, error) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadHistory(ctx context.Context, w transport.Transport, name string, facts Facts) (*History, error) {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.readLog(r.history)
 }
 
 // readLog reads the log where the server writes it: to a file, the journal, or the output of its container.
-func (r *reader) readLog(read func(kind, source string) (*History, error)) (*History, error) {
+func (r *Reader) readLog(read func(kind, source string) (*History, error)) (*History, error) {
 	kind, source, err := r.logSource()
 	if kind != "file" {
 		if h := r.serverOutput(); h != nil {
@@ -86,7 +87,7 @@ func (r *reader) readLog(read func(kind, source string) (*History, error)) (*His
 
 // serverOutput returns the container's output if it has the server's log, or else nil. Kubernetes makes a new container
 // at each restart, so why the server ended is in the output of the previous one.
-func (r *reader) serverOutput() *History {
+func (r *Reader) serverOutput() *History {
 	var (
 		previous *History
 		reading  safe.Group
@@ -113,7 +114,7 @@ func isServerLog(text string) bool {
 	return strings.Contains(text, "WSREP") || strings.Contains(text, "[Galera]") || strings.Contains(text, "[ERROR]")
 }
 
-func (r *reader) history(kind, source string) (_ *History, err error) {
+func (r *Reader) history(kind, source string) (_ *History, err error) {
 	read := r.asServer
 	if kind == "journal" {
 		read = r.run
@@ -125,10 +126,10 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 		text, err = read("sh", "-c", historyScript, "sh", kind, source, errorlog.Filter(), errorlog.Landmarks())
 		zone, rest, _ = strings.Cut(text, "\n")
 	}
-	if refused := kindOf(err); noShell || refused == BadName || refused == Denied {
+	if refused := transport.KindOf(err); noShell || refused == transport.BadName || refused == transport.Denied {
 		// Unknown prefixes only get plain arguments, and sudoers may forbid a shell. Fall back to the unfiltered tail.
 		r.fatal = nil
-		if refused == Denied {
+		if refused == transport.Denied {
 			shellless.Store(r.host, true) // each refusal is a line in someone's security log
 		}
 		return r.logTail(kind, source)
@@ -148,12 +149,12 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 }
 
 // ReadLog returns up to the last 900,000 bytes of the server's log, unfiltered.
-func ReadLog(ctx context.Context, w Transport, name string, facts Facts) (*History, error) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadLog(ctx context.Context, w transport.Transport, name string, facts Facts) (*History, error) {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.readLog(r.logTail)
 }
 
-func (r *reader) logTail(kind, source string) (*History, error) {
+func (r *Reader) logTail(kind, source string) (*History, error) {
 	zone, err := r.run("date", "+%z")
 	if err != nil {
 		return nil, err
@@ -195,7 +196,7 @@ func plainTail(kind, source string) []string {
 }
 
 // logSource returns the file or the unit's journal that the server logs to.
-func (r *reader) logSource() (kind, source string, err error) {
+func (r *Reader) logSource() (kind, source string, err error) {
 	file := r.facts.LogError
 	if file == "" || !path.IsAbs(file) && file != "stderr" && r.facts.DataDir == "" {
 		options := r.options()
@@ -221,7 +222,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 }
 
 // isOutput reports whether a container's log file is its own output, as in Bitnami's image. Reading that would never end.
-func (r *reader) isOutput(file string) bool {
+func (r *Reader) isOutput(file string) bool {
 	if !r.transport.InContainer() || !path.IsAbs(file) {
 		return false
 	}
@@ -233,10 +234,10 @@ func (r *reader) isOutput(file string) bool {
 
 // journalUnit returns the unit whose journal has the server's output, or "" if it is unknown.
 // journalctl knows no aliases, so systemd is asked for the name.
-func (r *reader) journalUnit() string {
+func (r *Reader) journalUnit() string {
 	var s UnitState
-	if r.facts.Unit == "" && units[r.facts.Flavour] != nil && r.fatalErr() == nil && !r.transport.InContainer() {
+	if r.facts.Unit == "" && UnitNames[r.facts.Flavour] != nil && r.fatalErr() == nil && !r.transport.InContainer() {
 		s, _ = r.UnitState(false) // then it is the usual one
 	}
-	return cmp.Or(r.facts.Unit, s.Name, defaultUnit(r.facts.Flavour))
+	return cmp.Or(r.facts.Unit, s.Name, DefaultUnit(r.facts.Flavour))
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -34,7 +35,7 @@ func TestTheHistoryOfANodeIsReadFromItsLogsAndThoseRotatedAway(t *testing.T) {
 	write(file+".1", strings.ReplaceAll(viewLines, "%", "2"), time.Hour)
 	write(file, strings.Repeat("2026-03-01 12:00:00 0 [Note] InnoDB: nothing of interest\n", 9)+strings.ReplaceAll(viewLines, "%", "3"), 0)
 
-	h, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
+	h, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,10 +51,10 @@ func TestTheHistoryOfANodeIsReadFromItsLogsAndThoseRotatedAway(t *testing.T) {
 	if err := os.Remove(file); err != nil {
 		t.Fatal(err)
 	}
-	if h, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: file}); err != nil || !strings.Contains(h.Text, "111111111111:2") {
+	if h, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: file}); err != nil || !strings.Contains(h.Text, "111111111111:2") {
 		t.Errorf("after the rotation, before the next start: %+v %v", h, err)
 	}
-	if _, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: filepath.Join(dir, "none")}); err == nil {
+	if _, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: filepath.Join(dir, "none")}); err == nil {
 		t.Error("a log that is not there was read")
 	}
 }
@@ -69,7 +70,7 @@ func TestAViewKeepsItsTimeBehindAFloodOfErrors(t *testing.T) {
 	if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
+	h, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +112,7 @@ func TestTheHostCountsTheWarningsThatItFiltersOut(t *testing.T) {
 	if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
+	h, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
 	if err != nil {
 		t.Fatal(err)
 	}

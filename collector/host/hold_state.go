@@ -4,42 +4,43 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // A hold is a drop-in that makes every start of the unit fail, whoever asks for it. It is not a mask, which Puppet and
 // Ansible undo, and not under /etc, where they purge what they do not know.
 
-const holdName = "galeratop-hold"
+const HoldName = "galeratop-hold"
 
-func holdFile(unit string) string {
-	return "/usr/local/lib/systemd/system/" + strings.TrimSuffix(unit, ".service") + ".service.d/" + holdName + ".conf"
+func HoldFile(unit string) string {
+	return "/usr/local/lib/systemd/system/" + strings.TrimSuffix(unit, ".service") + ".service.d/" + HoldName + ".conf"
 }
 
-// holdUnits returns the units that may start a server. own is the configured one, or "". One with a name of its own is
+// HoldUnits returns the units that may start a server. own is the configured one, or "". One with a name of its own is
 // for one of several servers on the host.
-func holdUnits(flavour model.Flavour, own string) []string {
-	own, usual := strings.TrimSuffix(own, ".service"), units[flavour]
+func HoldUnits(flavour model.Flavour, own string) []string {
+	own, usual := strings.TrimSuffix(own, ".service"), UnitNames[flavour]
 	switch {
 	case own != "" && !slices.Contains(usual, own):
 		return []string{own}
 	case usual == nil:
 		return nil
 	}
-	return append(slices.Clone(usual), strings.TrimSuffix(bootstrapUnit, ".service"))
+	return append(slices.Clone(usual), strings.TrimSuffix(BootstrapUnit, ".service"))
 }
 
-// hold returns the files that hold the server, or "" if none was seen, and why they may not be enough.
-func (r *reader) hold() (held, gap string) {
-	all := holdUnits(r.facts.Flavour, r.facts.Unit)
+// Hold returns the files that hold the server, or "" if none was seen, and why they may not be enough.
+func (r *Reader) Hold() (held, gap string) {
+	all := HoldUnits(r.facts.Flavour, r.facts.Unit)
 	if all == nil || r.transport.InContainer() || r.fatalErr() != nil {
 		return "", ""
 	}
 	files := make([]string, len(all))
 	for i, unit := range all {
-		files[i] = holdFile(unit)
+		files[i] = HoldFile(unit)
 	}
-	list := Command{Argv: append([]string{"ls"}, files...), OnlyReads: true, AnyUser: true}
+	list := transport.Command{Argv: append([]string{"ls"}, files...), OnlyReads: true, AnyUser: true}
 	found, _ := r.transport.Run(r.ctx, r.host, list)
 	files = slices.DeleteFunc(files, func(file string) bool {
 		return found == nil || !slices.Contains(strings.Fields(string(found.Stdout)), file)
@@ -50,15 +51,15 @@ func (r *reader) hold() (held, gap string) {
 	return strings.Join(files, " "), r.holdGap(all, files)
 }
 
-func showDropIns(units []string) Command {
-	return reading(append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,DropInPaths"}, units...)...)
+func ShowDropIns(units []string) transport.Command {
+	return transport.Reading(append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,DropInPaths"}, units...)...)
 }
 
 // holdGap asks systemd which of some units it would start in spite of these files. It returns "" for none.
-func (r *reader) holdGap(units, files []string) string {
-	out, err := r.transport.withoutSudo().Run(r.ctx, r.host, showDropIns(units))
+func (r *Reader) holdGap(units, files []string) string {
+	out, err := r.transport.WithoutSudo().Run(r.ctx, r.host, ShowDropIns(units))
 	if err != nil { // without D-Bus, only root may ask
-		out, err = r.transport.Run(r.ctx, r.host, showDropIns(units))
+		out, err = r.transport.Run(r.ctx, r.host, ShowDropIns(units))
 	}
 	if err != nil {
 		return "systemd cannot be asked about the hold: " + err.Error()
@@ -83,5 +84,5 @@ func (s *State) Held() bool { return s.Hold != "" && s.HoldGap == "" }
 
 // isRefusedStart reports whether a line of the journal tells of a start that a hold has refused. No server has run.
 func isRefusedStart(line string) bool {
-	return strings.Contains(line, holdName) || strings.Contains(line, "Starting requested but asserts failed")
+	return strings.Contains(line, HoldName) || strings.Contains(line, "Starting requested but asserts failed")
 }

@@ -10,7 +10,7 @@ import (
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
 // galeratop or the connection. The holder is an argument, which any console can read in the process table.
 const (
-	lockProgram  = "flock"
+	LockProgram  = "flock"
 	leaderOption = "-s"
 	holderMark   = "galeratop"
 	holderTime   = "20060102T150405.000Z"
@@ -33,12 +33,12 @@ func (h Holder) label() string {
 
 // LockArgv returns the command with which the holder locks a data directory.
 func (h Holder) LockArgv(dir string) []string {
-	return []string{lockProgram, "-n", dir, "env", "-u", h.label(), "cat"}
+	return []string{LockProgram, "-n", dir, "env", "-u", h.label(), "cat"}
 }
 
 // LeadArgv returns the command with which the holder shows that it leads a procedure for a data directory.
 func (h Holder) LeadArgv(dir string) []string {
-	return []string{lockProgram, leaderOption, "/", "env", "-u", dir, "-u", h.label(), "cat"}
+	return []string{LockProgram, leaderOption, "/", "env", "-u", dir, "-u", h.label(), "cat"}
 }
 
 var lockForm = lazy.Regexp(
@@ -55,14 +55,14 @@ func parseLock(args []string) (dir string, h Holder) {
 }
 
 // Holder returns who has locked a data directory; zero if nobody has, or if that cannot be read.
-func (r *reader) Holder(dir string) Holder {
+func (r *Reader) Holder(dir string) Holder {
 	list, _ := r.processList()
 	s, _, _ := r.classify(list, known(DataDir{Path: dir}))
 	return s.Holder
 }
 
 // Leaders returns all who show that they lead a procedure for a data directory.
-func (r *reader) Leaders(dir string) (all []Holder, _ error) {
+func (r *Reader) Leaders(dir string) (all []Holder, _ error) {
 	list, err := r.processList()
 	for _, p := range list {
 		if p.leads && p.data == dir {

@@ -5,11 +5,14 @@ import (
 	"context"
 	"io"
 	"testing"
+
+	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 )
 
 // A container's server is in its host's process table, with paths that mean something else there.
 func TestAServerIsOursOnlyOnProof(t *testing.T) {
-	shorten(t, &retryPause, 0)
+	hosttest.Shorten(t, &retryPause, 0)
 	const ours, theirs = "8:100", "8:200"
 	for name, c := range map[string]struct {
 		cwd, inode, mounts string // of the process; "" if unreadable
@@ -23,7 +26,7 @@ func TestAServerIsOursOnlyOnProof(t *testing.T) {
 		"unreadable, in the same container": {"", "", "same", true, true},
 	} {
 		answers := map[string]string{
-			Line(processLists[0]):             "1 Ss init\n7 S mariadbd\n",
+			transport.Line(processLists[0]):   "1 Ss init\n7 S mariadbd\n",
 			"readlink /proc/7/cwd":            c.cwd,
 			"stat -L -c %d:%i /proc/7/cwd":    c.inode,
 			"stat -L -c %d:%i /var/lib/mysql": ours,
@@ -32,16 +35,16 @@ func TestAServerIsOursOnlyOnProof(t *testing.T) {
 			"sh":                              "/.dockerenv",
 		}
 		through := func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
-			answer := cmp.Or(answers[Line(argv)], answers[argv[0]])
+			answer := cmp.Or(answers[transport.Line(argv)], answers[argv[0]])
 			if answer == "" {
 				return 1, nil
 			}
 			_, err := io.WriteString(stdout, answer)
 			return 0, err
 		}
-		way := Transport{Prefix: []string{}, Through: through}
-		r := reader{ctx: t.Context(), transport: way, facts: Facts{ByHand: true}}
-		got, _ := r.processes(known(DataDir{Path: "/var/lib/mysql"}))
+		way := transport.Transport{Prefix: []string{}, Through: through}
+		r := Reader{ctx: t.Context(), transport: way, facts: Facts{ByHand: true}}
+		got, _ := r.Processes(known(DataDir{Path: "/var/lib/mysql"}))
 		if got.Known() != c.known || got.Value.Running != c.running {
 			t.Errorf("%s: %+v", name, got)
 		}

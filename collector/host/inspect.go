@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -43,8 +44,8 @@ type Facts struct {
 	// ByHand means that, if there is no unit, the running server's command line is taken for that of its next start.
 	ByHand bool
 
-	// contained means that Arguments are those of a container's command.
-	contained bool
+	// Contained means that Arguments are those of a container's command.
+	Contained bool
 }
 
 // State is what can be seen of a node on its host, whether its server runs or not.
@@ -87,8 +88,8 @@ type State struct {
 	HoldGap string `json:"-"`
 	// Backup says that the data directory was filled from a backup, and has not been in a cluster since.
 	Backup bool `json:"-"`
-	// flavour is that of the facts.
-	flavour model.Flavour `json:"-"`
+	// Flavour is that of the facts.
+	Flavour model.Flavour `json:"-"`
 }
 
 // DataDir is the server's data directory.
@@ -107,43 +108,43 @@ type Log struct {
 
 // Inspect reads a node's state from its host, without changing anything or touching the server's locks. Unreadable
 // parts are marked unknown, with the reason. It returns an error only if the host cannot be queried at all.
-func Inspect(ctx context.Context, w Transport, name string, facts Facts) (*State, error) {
-	r := reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
+func Inspect(ctx context.Context, w transport.Transport, name string, facts Facts) (*State, error) {
+	r := Reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
 	return r.inspect()
 }
 
 // Changed reports whether the server's process or Galera's state files differ from an earlier inspection. It takes about
 // three commands, so it suits frequent polls.
-func Changed(ctx context.Context, w Transport, name string, facts Facts, before *State) bool {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func Changed(ctx context.Context, w transport.Transport, name string, facts Facts, before *State) bool {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	now := *before
 	var both safe.Group
-	both.Go(func() { now.Server, now.Arbitrators = r.processes(before.DataDir) })
-	both.Go(func() { r.files(&now) })
+	both.Go(func() { now.Server, now.Arbitrators = r.Processes(before.DataDir) })
+	both.Go(func() { r.Files(&now) })
 	both.Wait()
 	return !reflect.DeepEqual(&now, before)
 }
 
 // UnknownState returns a state whose parts are all unknown for the given reason.
 func UnknownState(name string, why error) *State {
-	r := reader{ctx: context.Background(), host: name, fatal: why}
+	r := Reader{ctx: context.Background(), host: name, fatal: why}
 	s, _ := r.inspect()
 	return s
 }
 
-func (r *reader) inspect() (*State, error) {
+func (r *Reader) inspect() (*State, error) {
 	begin := time.Now()
-	s := &State{Host: r.host, Options: r.options(), flavour: r.facts.Flavour}
+	s := &State{Host: r.host, Options: r.options(), Flavour: r.facts.Flavour}
 	s.DataDir = r.dataDir(s.Options)
 	// Logins dominate, so run in parallel, but stay below sshd's limit of ten concurrent logins.
 	var all safe.Group
 	for _, part := range []func(){
-		func() { s.Server, s.Arbitrators = r.processes(s.DataDir) },
-		func() { r.files(s) },
+		func() { s.Server, s.Arbitrators = r.Processes(s.DataDir) },
+		func() { r.Files(s) },
 		func() { s.Disk, s.Data = r.disk(s.DataDir), r.data(s.DataDir) },
 		func() { s.Log, s.EmptyAddresses = r.log(s.Options, s.DataDir), r.emptyAddresses(s.Options) },
 		func() { s.Unit = r.unit(); s.Bootstraps = r.bootstraps(s.Options, s.Unit, s.DataDir) },
-		func() { s.Library = r.library(s.Options); s.Hold, s.HoldGap = r.hold() },
+		func() { s.Library = r.library(s.Options); s.Hold, s.HoldGap = r.Hold() },
 	} {
 		all.Go(part)
 	}
@@ -156,10 +157,10 @@ func (r *reader) inspect() (*State, error) {
 	return s, r.fatalErr()
 }
 
-// reader runs read-only commands on one host.
-type reader struct {
+// Reader runs read-only commands on one host.
+type Reader struct {
 	ctx       context.Context //nolint:containedctx // it lives as long as one inspection
-	transport Transport
+	transport transport.Transport
 	host      string
 	facts     Facts
 	// If stopped is set, each command runs in a helper for that container, which has volume too.
@@ -172,22 +173,22 @@ type reader struct {
 }
 
 // NewReader returns a reader for one look at a host.
-func NewReader(ctx context.Context, w Transport, name string, facts Facts) *reader {
-	return &reader{ctx: ctx, transport: w, host: name, facts: facts}
+func NewReader(ctx context.Context, w transport.Transport, name string, facts Facts) *Reader {
+	return &Reader{ctx: ctx, transport: w, host: name, facts: facts}
 }
 
 // UseHelper makes later commands run in a helper for a stopped container. volume is as in Command.
-func (r *reader) UseHelper(stopped *container.Container, volume string) {
+func (r *Reader) UseHelper(stopped *container.Container, volume string) {
 	r.stopped, r.volume = stopped, volume
 }
 
-func (r *reader) fatalErr() error {
+func (r *Reader) fatalErr() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	return r.fatal
 }
 
-func (r *reader) giveUp(up error) {
+func (r *Reader) giveUp(up error) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.fatal = cmp.Or(r.fatal, up)
@@ -195,50 +196,50 @@ func (r *reader) giveUp(up error) {
 
 // hangs reports whether every command so far has timed out. A persistent ssh connection hangs with its host, and so
 // does everything sent over it.
-func (r *reader) hangs(kind Kind) bool {
+func (r *Reader) hangs(kind transport.Kind) bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.answered = r.answered || kind != TimeOut
+	r.answered = r.answered || kind != transport.TimeOut
 	return !r.answered
 }
 
 // run returns a command's stdout. It fails fast once the host is unreachable.
-func (r *reader) run(argv ...string) (string, error) { return r.exec(reading(argv...)) }
+func (r *Reader) run(argv ...string) (string, error) { return r.Exec(transport.Reading(argv...)) }
 
 // asServer runs a command as the server's user, who could have planted symlinks in its directories.
-func (r *reader) asServer(argv ...string) (string, error) {
-	return r.exec(readingAs(r.facts.account(), argv...))
+func (r *Reader) asServer(argv ...string) (string, error) {
+	return r.Exec(transport.ReadingAs(r.facts.Account(), argv...))
 }
 
-func (f *Facts) account() string { return cmp.Or(f.User, "mysql") }
+func (f *Facts) Account() string { return cmp.Or(f.User, "mysql") }
 
-func (r *reader) exec(c Command) (string, error) {
+func (r *Reader) Exec(c transport.Command) (string, error) {
 	if err := r.fatalErr(); err != nil {
 		return "", err
 	}
-	c.stopped, c.volume = r.stopped, r.volume
+	c.Stopped, c.Volume = r.stopped, r.volume
 	out, err := r.transport.Run(r.ctx, r.host, c)
-	kind := kindOf(err)
+	kind := transport.KindOf(err)
 	hangs := r.hangs(kind)
 	switch {
 	case err == nil && out.Truncated:
-		return "", &Error{Host: r.host, Kind: Failed, Command: Line(c.Argv), Text: "output too long"}
+		return "", &transport.Error{Host: r.host, Kind: transport.Failed, Command: transport.Line(c.Argv), Text: "output too long"}
 	case err == nil:
 		return string(out.Stdout), nil
-	case kind == NoTransport, kind == Unreachable, kind == ContainerStopped, kind == "", kind == BadName && !r.transport.PerHost(), kind == BadName && CheckName(r.host) != "",
-		kind == Missing && r.prefixMissing(err), hangs:
+	case kind == transport.NoTransport, kind == transport.Unreachable, kind == transport.ContainerStopped, kind == "", kind == transport.BadName && !r.transport.PerHost(), kind == transport.BadName && transport.CheckName(r.host) != "",
+		kind == transport.Missing && r.prefixMissing(err), hangs:
 		r.giveUp(err)
 	}
 	return "", err
 }
 
 // prefixMissing reports whether the missing program is the transport's own.
-func (r *reader) prefixMissing(err error) bool {
-	e, ok := errors.AsType[*Error](err)
+func (r *Reader) prefixMissing(err error) bool {
+	e, ok := errors.AsType[*transport.Error](err)
 	return ok && len(r.transport.Prefix) > 0 && e.Command == r.transport.Prefix[0]
 }
 
-func (r *reader) options() Part[Options] {
+func (r *Reader) options() Part[Options] {
 	text, source, err := r.printOptions()
 	if err != nil {
 		return unknownErr[Options](err)
@@ -247,7 +248,7 @@ func (r *reader) options() Part[Options] {
 }
 
 // printOptions returns the output and the command line of the first option reader that exists.
-func (r *reader) printOptions() (text, source string, err error) {
+func (r *Reader) printOptions() (text, source string, err error) {
 	err = errors.New("the server type is not known")
 	facts, given := r.facts, ""
 	if c, _ := r.container(); c != nil { // its command is as lasting as a file, and wins
@@ -259,19 +260,19 @@ func (r *reader) printOptions() (text, source string, err error) {
 		}
 	}
 	for _, argv := range optionReaders[r.facts.Flavour] {
-		argv = withDefaults(argv, &facts)
-		if text, err = r.run(argv...); kindOf(err) != Missing {
-			return text + given, Line(argv), err
+		argv = WithDefaults(argv, &facts)
+		if text, err = r.run(argv...); transport.KindOf(err) != transport.Missing {
+			return text + given, transport.Line(argv), err
 		}
 	}
 	return "", "", err
 }
 
 // FindDataDir reads the option files, and returns the data directory.
-func (r *reader) FindDataDir() Part[DataDir] { return r.dataDir(r.options()) }
+func (r *Reader) FindDataDir() Part[DataDir] { return r.dataDir(r.options()) }
 
 // dataDir finds the data directory. That of a stopped container must be in a volume: a helper would see the image's.
-func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
+func (r *Reader) dataDir(options Part[Options]) Part[DataDir] {
 	dir := r.namedDataDir(options)
 	if c, _ := r.container(); c != nil && c.Status != container.Running && dir.Known() && c.MountOf(dir.Value.Path) == nil {
 		return unknown[DataDir](dir.Value.Path + " is not in a volume, and its container is " + string(c.Status))
@@ -280,7 +281,7 @@ func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
 }
 
 // namedDataDir combines the server's and the option files' datadir. If they disagree, it is unknown.
-func (r *reader) namedDataDir(options Part[Options]) Part[DataDir] {
+func (r *Reader) namedDataDir(options Part[Options]) Part[DataDir] {
 	said, written := cleanPath(r.facts.DataDir), cleanPath(options.Value.Values["datadir"])
 	switch {
 	case said != "" && written != "" && said != written:
@@ -295,7 +296,7 @@ func (r *reader) namedDataDir(options Part[Options]) Part[DataDir] {
 	return unknown[DataDir]("the server never reported it, and its option files cannot be read: " + options.Unknown)
 }
 
-func (r *reader) disk(dir Part[DataDir]) Part[Disk] {
+func (r *Reader) disk(dir Part[DataDir]) Part[Disk] {
 	if !dir.Known() {
 		return unknown[Disk](dir.Unknown)
 	}

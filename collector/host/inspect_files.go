@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -17,22 +18,22 @@ import (
 // some make the next transfer fail.
 var leftovers = []string{
 	transferMark, "rsync_sst_complete", "rsync_sst.conf", "rsync_sst.pid", "wsrep_sst.pid", "wsrep_sst_binlog.tar",
-	transferDir, pxcTransferDir,
+	transferDir, PxcTransferDir,
 }
 
 const (
 	transferMark = "sst_in_progress"
 	// transferDir is where backup tools receive an SST. The next transfer removes it.
 	transferDir = ".sst"
-	// pxcTransferDir is the same for PXC 8, whose next transfer fails instead.
-	pxcTransferDir = "sst-xb-tmpdir"
+	// PxcTransferDir is the same for PXC 8, whose next transfer fails instead.
+	PxcTransferDir = "sst-xb-tmpdir"
 )
 
-// files reads the provider's files. It lists the directory first, to tell missing from unreadable files in any locale.
-func (r *reader) files(s *State) {
+// Files reads the provider's files. It lists the directory first, to tell missing from unreadable files in any locale.
+func (r *Reader) Files(s *State) {
 	names, err := []string(nil), error(nil)
 	if s.DataDir.Known() {
-		names, err = r.listDir(s.DataDir.Value.Path)
+		names, err = r.ListDir(s.DataDir.Value.Path)
 	}
 	if why := s.DataDir.Unknown; why != "" || err != nil {
 		if err != nil {
@@ -55,25 +56,25 @@ func isBackup(names []string, saved *Grastate) bool {
 	hasAny := func(files ...string) bool {
 		return slices.ContainsFunc(files, func(file string) bool { return slices.Contains(names, file) })
 	}
-	setAside := func(name string) bool { return strings.HasPrefix(name, grastateFile+".") }
+	setAside := func(name string) bool { return strings.HasPrefix(name, GrastateFile+".") }
 	switch {
 	case !hasAny("xtrabackup_info", "mariadb_backup_info"), slices.ContainsFunc(names, setAside):
 		return false
 	case hasAny("mariabackup.prepare.log", "innobackup.prepare.log", "gvwstate.dat"), hasAny(leftovers...):
 		return false
 	case saved == nil: // beside a gcache, somebody has removed it
-		return !hasAny(cacheFile)
+		return !hasAny(CacheFile)
 	}
 	return !saved.HasHistory() // a start that fails creates both files
 }
 
 // Grastate reads a grastate.dat that is known to exist in a data directory.
-func (r *reader) Grastate(dir string) Part[*Grastate] {
-	return readFile(r, dir, grastateFile, []string{grastateFile}, ParseGrastate)
+func (r *Reader) Grastate(dir string) Part[*Grastate] {
+	return readFile(r, dir, GrastateFile, []string{GrastateFile}, ParseGrastate)
 }
 
 // readFile reads and parses a file; nil if it is not there.
-func readFile[T any](r *reader, dir, name string, names []string, parse func(string) (T, error)) Part[*T] {
+func readFile[T any](r *Reader, dir, name string, names []string, parse func(string) (T, error)) Part[*T] {
 	if !slices.Contains(names, name) {
 		return known[*T](nil)
 	}
@@ -88,13 +89,13 @@ func readFile[T any](r *reader, dir, name string, names []string, parse func(str
 	return known(&value)
 }
 
-const lineLimit = LineLimit
+const lineLimit = transport.LineLimit
 
 // logLines is how much of the error log is read.
 const logLines = 80
 
 // log reads the end of the error log, from its file or from the journal.
-func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
+func (r *Reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	file := r.facts.LogError
 	if file == "" && options.Known() {
 		file = r.errorLogOf(options.Value.Values)
@@ -131,7 +132,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	}
 	text, err := read(argv...)
 	switch {
-	case err != nil && !l.journal && r.absent(source):
+	case err != nil && !l.journal && r.Absent(source):
 		return known(l) // rotated away, and no server has written since
 	case err != nil:
 		return unknownErr[Log](err)
@@ -150,7 +151,7 @@ func serverLines(text string) (lines []string) {
 }
 
 // logsToContainer reports whether the output of a container stands in for the error log: no file is set, or it is in no volume.
-func (r *reader) logsToContainer(file string) bool {
+func (r *Reader) logsToContainer(file string) bool {
 	c, _ := r.container()
 	noFile := file == "" || file == "stderr"
 	if c == nil && r.transport.InContainer() { // a pod
@@ -159,15 +160,15 @@ func (r *reader) logsToContainer(file string) bool {
 	return c != nil && (noFile || (path.IsAbs(file) && c.MountOf(file) == nil))
 }
 
-// absent reports whether a file is known not to be there.
-func (r *reader) absent(file string) bool {
-	names, err := r.listDir(path.Dir(file))
+// Absent reports whether a file is known not to be there.
+func (r *Reader) Absent(file string) bool {
+	names, err := r.ListDir(path.Dir(file))
 	return err == nil && !slices.Contains(names, path.Base(file))
 }
 
 // bootstraps looks for anything that makes a normal start bootstrap: option files, unit arguments, and leftovers of an
 // interrupted galera_new_cluster or mysqld_bootstrap. A hit is reported even if other sources are unknown.
-func (r *reader) bootstraps(options Part[Options], unit Part[Unit], dir Part[DataDir]) Part[string] {
+func (r *Reader) bootstraps(options Part[Options], unit Part[Unit], dir Part[DataDir]) Part[string] {
 	if options.Known() {
 		if why := options.Value.Bootstraps(); why != "" {
 			return known(why)
@@ -177,9 +178,9 @@ func (r *reader) bootstraps(options Part[Options], unit Part[Unit], dir Part[Dat
 		return known("the server gets " + a.Text + " from " + a.From)
 	}
 	if r.facts.Flavour == model.FlavourPXC {
-		word, err := r.run("systemctl", "is-enabled", bootstrapUnit)
+		word, err := r.run("systemctl", "is-enabled", BootstrapUnit)
 		if err == nil && strings.TrimSpace(word) == "enabled" {
-			return known(bootstrapUnit + " is enabled, and bootstraps a cluster whenever the host starts")
+			return known(BootstrapUnit + " is enabled, and bootstraps a cluster whenever the host starts")
 		}
 	}
 	kept := r.persisted(dir)
@@ -202,12 +203,12 @@ var persistedForm = regexp.MustCompile(`"(wsrep_cluster_address|wsrep_new_cluste
 
 // persisted checks MySQL 8's SET PERSIST file. It overrides the option files, and --help does not show it without the
 // data directory.
-func (r *reader) persisted(dir Part[DataDir]) Part[string] {
+func (r *Reader) persisted(dir Part[DataDir]) Part[string] {
 	const file = "mysqld-auto.cnf"
 	if r.facts.Flavour == model.FlavourMariaDB || !dir.Known() {
 		return known("")
 	}
-	names, err := r.listDir(dir.Value.Path)
+	names, err := r.ListDir(dir.Value.Path)
 	if err != nil {
 		return unknownErr[string](err)
 	}
@@ -228,8 +229,8 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 }
 
 // SizeOf returns a directory's size in bytes, according to du.
-func SizeOf(ctx context.Context, w Transport, name, dir string) Part[int64] {
-	out, err := w.Run(ctx, name, reading("du", "-sk", dir))
+func SizeOf(ctx context.Context, w transport.Transport, name, dir string) Part[int64] {
+	out, err := w.Run(ctx, name, transport.Reading("du", "-sk", dir))
 	if err != nil {
 		return unknownErr[int64](err)
 	}
@@ -245,8 +246,8 @@ func SizeOf(ctx context.Context, w Transport, name, dir string) Part[int64] {
 }
 
 // Entries lists a directory on a host.
-func Entries(ctx context.Context, w Transport, name, dir string) Part[[]string] {
-	out, err := w.Run(ctx, name, reading("ls", "-1A", dir))
+func Entries(ctx context.Context, w transport.Transport, name, dir string) Part[[]string] {
+	out, err := w.Run(ctx, name, transport.Reading("ls", "-1A", dir))
 	if err != nil {
 		return unknownErr[[]string](err)
 	}
@@ -254,9 +255,9 @@ func Entries(ctx context.Context, w Transport, name, dir string) Part[[]string] 
 }
 
 // Exists reports whether a file exists on a host.
-func Exists(ctx context.Context, w Transport, name, path string) Part[bool] {
-	_, err := w.Run(ctx, name, reading("test", "-e", path))
-	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {
+func Exists(ctx context.Context, w transport.Transport, name, path string) Part[bool] {
+	_, err := w.Run(ctx, name, transport.Reading("test", "-e", path))
+	if e, ok := errors.AsType[*transport.Error](err); ok && e.Kind == transport.Failed && e.Exit == 1 {
 		return known(false)
 	}
 	if err != nil {
@@ -265,45 +266,45 @@ func Exists(ctx context.Context, w Transport, name, path string) Part[bool] {
 	return known(true)
 }
 
-const grastateFile = "grastate.dat"
+const GrastateFile = "grastate.dat"
 
 const (
-	cacheFile = "galera.cache"
-	viewFile  = "gvwstate.dat"
+	CacheFile = "galera.cache"
+	ViewFile  = "gvwstate.dat"
 )
 
 // Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
 // that the next transfer removes itself, and a saved view that would make the node Primary on its own.
 func (s *State) Clearable() []string {
-	out := clearable(s.Leftovers.Value)
-	if s.flavour == model.FlavourPXC { // without this marker, its unit cannot start on what an SST has left
+	out := Clearable(s.Leftovers.Value)
+	if s.Flavour == model.FlavourPXC { // without this marker, its unit cannot start on what an SST has left
 		out = slices.DeleteFunc(out, func(name string) bool { return name == transferMark })
 	}
 	if s.RestoresPrimary() {
-		out = append(out, viewFile)
+		out = append(out, ViewFile)
 	}
 	return out
 }
 
-// clearable filters names against the only files that may ever be cleared.
-func clearable(names []string) []string {
-	return slices.DeleteFunc(append(slices.Clone(leftovers), viewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
+// Clearable filters names against the only files that may ever be cleared.
+func Clearable(names []string) []string {
+	return slices.DeleteFunc(append(slices.Clone(leftovers), ViewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
 }
 
 // These files identify a data directory. A server killed early in an SST has only the provider's.
 var (
 	databaseMarks = []string{"ibdata1", "mysql", "aria_log_control", "mysql.ibd"}
-	dataMarks     = append(slices.Clone(databaseMarks), grastateFile, cacheFile)
+	DataMarks     = append(slices.Clone(databaseMarks), GrastateFile, CacheFile)
 )
 
-func (r *reader) listDir(dir string) ([]string, error) {
+func (r *Reader) ListDir(dir string) ([]string, error) {
 	text, err := r.run("ls", "-1A", dir)
 	return strings.Split(text, "\n"), err
 }
 
-// possibleLeftovers returns those that a transfer to this kind of server can leave.
-func (s *State) possibleLeftovers() []string {
+// PossibleLeftovers returns those that a transfer to this kind of server can leave.
+func (s *State) PossibleLeftovers() []string {
 	return slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool {
-		return name == pxcTransferDir && s.flavour != model.FlavourPXC
+		return name == PxcTransferDir && s.Flavour != model.FlavourPXC
 	})
 }

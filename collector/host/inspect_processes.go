@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -109,7 +110,7 @@ func (p *process) readArguments(args []string) {
 		p.data = cleanPath(args[i+1])
 	case slices.Contains(args, "--wsrep_recover"), slices.Contains(args, "--wsrep-recover"):
 		p.recovers = true
-	case p.name == lockProgram:
+	case p.name == LockProgram:
 		p.data, p.holder = parseLock(args)
 		p.leads = slices.Contains(args, leaderOption)
 	default:
@@ -148,9 +149,9 @@ const processAttempts = 5
 // retryPause separates those attempts. Tests shorten it.
 var retryPause = 300 * time.Millisecond
 
-// processes finds the node's server and any arbitrators. It retries for servers it cannot identify, unless they exit;
+// Processes finds the node's server and any arbitrators. It retries for servers it cannot identify, unless they exit;
 // servers that start meanwhile are ignored.
-func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
+func (r *Reader) Processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
 	if c, err := r.container(); err != nil {
 		return unknownErr[Server](err), unknownErr[[]Arbitrator](err)
 	} else if c != nil {
@@ -159,20 +160,20 @@ func (r *reader) processes(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator])
 	return r.hostProcesses(dir)
 }
 
-func (r *reader) hostProcesses(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
+func (r *Reader) hostProcesses(dir Part[DataDir]) (Part[Server], Part[[]Arbitrator]) {
 	list, err := r.processList()
-	for i := 1; i < processAttempts && kindOf(err) == Failed && r.pause(); i++ {
+	for i := 1; i < processAttempts && transport.KindOf(err) == transport.Failed && r.Pause(); i++ {
 		list, err = r.processList()
 	}
 	switch {
-	case kindOf(err) == ContainerStopped && !isSuspended(err):
+	case transport.KindOf(err) == transport.ContainerStopped && !transport.IsSuspended(err):
 		return known(Server{}), known([]Arbitrator(nil))
 	case err != nil:
 		return unknownErr[Server](err), unknownErr[[]Arbitrator](err)
 	}
 	s, servers, garbds := r.classify(list, dir)
 	out := r.identifyServer(s, servers, dir)
-	for i := 1; i < processAttempts && !out.Known() && dir.Known() && r.pause(); i++ {
+	for i := 1; i < processAttempts && !out.Known() && dir.Known() && r.Pause(); i++ {
 		if list, err = r.processList(); err != nil {
 			continue
 		}
@@ -184,8 +185,8 @@ func (r *reader) hostProcesses(dir Part[DataDir]) (Part[Server], Part[[]Arbitrat
 	return out, known(garbds)
 }
 
-// pause waits, then reports whether to retry.
-func (r *reader) pause() bool {
+// Pause waits, then reports whether to retry.
+func (r *Reader) Pause() bool {
 	select {
 	case <-time.After(retryPause):
 	case <-r.ctx.Done():
@@ -194,7 +195,7 @@ func (r *reader) pause() bool {
 }
 
 // classify picks out servers, transfer scripts and arbitrators.
-func (r *reader) classify(list []process, dir Part[DataDir]) (s Server, servers []process, garbds []Arbitrator) {
+func (r *Reader) classify(list []process, dir Part[DataDir]) (s Server, servers []process, garbds []Arbitrator) {
 	for _, p := range list {
 		switch {
 		case slices.Contains(serverNames, p.name):
@@ -217,7 +218,7 @@ func (r *reader) classify(list []process, dir Part[DataDir]) (s Server, servers 
 }
 
 // mayWorkOn reports whether a script may belong to the node: true unless its data directory is provably different.
-func (r *reader) mayWorkOn(data string, dir Part[DataDir]) bool {
+func (r *Reader) mayWorkOn(data string, dir Part[DataDir]) bool {
 	if data == "" || !dir.Known() || data == dir.Value.Path {
 		return true
 	}
@@ -226,35 +227,35 @@ func (r *reader) mayWorkOn(data string, dir Part[DataDir]) bool {
 	return err != nil || err2 != nil || theirs == ours
 }
 
-func (r *reader) processList() ([]process, error) {
+func (r *Reader) processList() ([]process, error) {
 	var text string
 	var err error
 	var first error
 	for _, argv := range processLists {
 		text, err = r.run(argv...)
-		if kind := kindOf(err); kind != Failed && kind != Missing {
+		if kind := transport.KindOf(err); kind != transport.Failed && kind != transport.Missing {
 			break
 		}
 		if first == nil {
 			first = err
 		}
 	}
-	switch kind := kindOf(err); {
-	case kind == Failed, kind == Missing:
+	switch kind := transport.KindOf(err); {
+	case kind == transport.Failed, kind == transport.Missing:
 		return nil, first
 	case err != nil:
 		return nil, err
 	}
 	list, whole := parseProcesses(text)
 	if !whole {
-		return nil, &Error{Host: r.host, Kind: Denied, Command: Line(processLists[0]), Text: "the processes of other users are hidden; put sudo -n at the end of host_command"}
+		return nil, &transport.Error{Host: r.host, Kind: transport.Denied, Command: transport.Line(processLists[0]), Text: "the processes of other users are hidden; put sudo -n at the end of host_command"}
 	}
 	return list, nil
 }
 
 // identifyServer finds the node's server by its working directory, which becomes the data directory shortly after
 // startup.
-func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) Part[Server] {
+func (r *Reader) identifyServer(s Server, servers []process, dir Part[DataDir]) Part[Server] {
 	if len(servers) == 0 {
 		return known(s)
 	}
@@ -288,7 +289,7 @@ func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) 
 // worksIn reports whether a server works in the directory with these paths and this inode. A path proves little: a
 // container has a /var/lib/mysql of its own, and may have ours under another name. It decides only where the host does
 // not let the inodes be read.
-func (r *reader) worksIn(p process, paths []string, inode string, only bool) (bool, error) {
+func (r *Reader) worksIn(p process, paths []string, inode string, only bool) (bool, error) {
 	cwd := "/proc/" + p.pid + "/cwd"
 	at, err := r.run("readlink", cwd)
 	if err != nil {
@@ -312,7 +313,7 @@ func (r *reader) worksIn(p process, paths []string, inode string, only bool) (bo
 }
 
 // ownsContainer reports whether commands run in the container of a server, where even root may not look at it.
-func (r *reader) ownsContainer(p process) bool {
+func (r *Reader) ownsContainer(p process) bool {
 	if p.pid == "1" || r.transport.InContainer() {
 		return true
 	}
@@ -328,13 +329,13 @@ func (r *reader) ownsContainer(p process) bool {
 var inodeForm = regexp.MustCompile(`^\d+:\d+$`)
 
 // inode returns the device and the inode of a directory, or "" if they cannot be read.
-func (r *reader) inode(dir string) string {
+func (r *Reader) inode(dir string) string {
 	text, _ := r.run("stat", "-L", "-c", "%d:%i", dir)
 	return inodeForm.FindString(strings.TrimSpace(text))
 }
 
 // arbitrator reads a garbd's cluster and name from its arguments.
-func (r *reader) arbitrator(pid string) Arbitrator {
+func (r *Reader) arbitrator(pid string) Arbitrator {
 	a := Arbitrator{PID: pid}
 	text, err := r.run("cat", "/proc/"+pid+"/cmdline")
 	if err != nil {

@@ -13,11 +13,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
 
-func fakeHost(t *testing.T, script string) Transport { return Transport{Prefix: hostPrefix(t, script)} }
+func fakeHost(t *testing.T, script string) transport.Transport {
+	return transport.Transport{Prefix: hosttest.HostPrefix(t, script)}
+}
 
 // crashedHost answers as the host of a node whose server was killed during an SST.
 const crashedHost = `case "$*" in
@@ -32,7 +36,7 @@ const crashedHost = `case "$*" in
 "readlink -f "*) echo "${3}";;
 "ls -1 /run") printf 'lock\n';;
 "systemctl show-environment") printf 'LANG=C\n';;
-"systemctl show "*) printf '` + shownByMariaDB + `';;
+"systemctl show "*) printf '` + hosttest.ShownByMariaDB + `';;
 "cat /run/mariadb-wsrep-new-cluster") echo _WSREP_NEW_CLUSTER=--wsrep-new-cluster;;
 *) echo "unexpected: $*" >&2; exit 1;;
 esac`
@@ -46,15 +50,15 @@ func TestFilesThatWereCountedAreNotCountedAgain(t *testing.T) {
 esac
 ` + strings.ReplaceAll(crashedHost, "/data", "/srv/data")
 	first, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourMariaDB})
-	if err != nil || !first.Data.Known() || first.Data.Value.Size != 512<<10 || !exists(walks) {
+	if err != nil || !first.Data.Known() || first.Data.Value.Size != 512<<10 || !hosttest.Exists(walks) {
 		t.Fatalf("%+v %v", first.Data, err)
 	}
 	if err := os.Remove(walks); err != nil {
 		t.Fatal(err)
 	}
 	again, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourMariaDB, CachedData: &first.Data.Value})
-	if err != nil || !reflect.DeepEqual(again.Data, first.Data) || exists(walks) {
-		t.Errorf("%+v %v, counted again: %v", again.Data, err, exists(walks))
+	if err != nil || !reflect.DeepEqual(again.Data, first.Data) || hosttest.Exists(walks) {
+		t.Errorf("%+v %v, counted again: %v", again.Data, err, hosttest.Exists(walks))
 	}
 }
 
@@ -147,14 +151,14 @@ func TestConflictingDataDirectoriesAreUnknown(t *testing.T) {
 
 func TestAHostOutOfReachIsAskedOnce(t *testing.T) {
 	count := t.TempDir() + "/asked"
-	s, err := Inspect(t.Context(), Transport{Prefix: sshPrefix(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255")}, "db1", Facts{Flavour: model.FlavourMariaDB})
-	if kindOf(err) != Unreachable || s.Server.Known() || s.Grastate.Known() || s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
+	s, err := Inspect(t.Context(), transport.Transport{Prefix: hosttest.SshPrefix(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255")}, "db1", Facts{Flavour: model.FlavourMariaDB})
+	if transport.KindOf(err) != transport.Unreachable || s.Server.Known() || s.Grastate.Known() || s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
 		t.Errorf("%+v %v", s, err)
 	}
 	if asked, err := os.ReadFile(count); err != nil || string(asked) != "x\n" {
 		t.Errorf("%q %v", asked, err)
 	}
-	if _, err := Inspect(t.Context(), Transport{}, "db1", Facts{Flavour: model.FlavourMariaDB}); kindOf(err) != NoTransport {
+	if _, err := Inspect(t.Context(), transport.Transport{}, "db1", Facts{Flavour: model.FlavourMariaDB}); transport.KindOf(err) != transport.NoTransport {
 		t.Errorf("%v", err)
 	}
 }
@@ -179,7 +183,7 @@ func TestAnEnabledBootstrapUnitIsReported(t *testing.T) {
 	for answer, want := range map[string]bool{"echo enabled": true, "echo disabled; exit 1": false, "exit 1": false} {
 		script := strings.Replace(crashedHost, `"my_print_defaults --mysqld")`, `"systemctl is-enabled mysql@bootstrap.service") `+answer+";;\n"+`"my_print_defaults mysqld server")`, 1)
 		s, err := Inspect(t.Context(), fakeHost(t, script), "db1", Facts{Flavour: model.FlavourPXC})
-		if err != nil || !s.Bootstraps.Known() || strings.Contains(s.Bootstraps.Value, bootstrapUnit) != want {
+		if err != nil || !s.Bootstraps.Known() || strings.Contains(s.Bootstraps.Value, BootstrapUnit) != want {
 			t.Errorf("%s: %+v %v", answer, s.Bootstraps, err)
 		}
 	}
@@ -218,7 +222,7 @@ func TestEveryProcessListFormatIsParsed(t *testing.T) {
 
 // systemd restarts a killed server, which is then frozen before it enters its data directory. Retrying cannot help.
 func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
-	shorten(t, &retryPause, 0)
+	hosttest.Shorten(t, &retryPause, 0)
 	for state, want := range map[string]bool{"Tl": true, "Sl": false} {
 		script := `case "$*" in "ps "*) echo "1 S init init"; echo "7 ` + state + ` mariadbd mariadbd"; exit 0;; "readlink /proc/7/cwd") echo /; exit 0;; "ls -d "*) exit 1;; esac
 ` + crashedHost
@@ -231,7 +235,7 @@ func TestAServerThatWasFrozenWhileItStartedCountsAsRunning(t *testing.T) {
 
 // The host of a stopped node has a server process that is just starting or exiting.
 func TestAnUnidentifiedServerIsCheckedAgain(t *testing.T) {
-	shorten(t, &retryPause, 0)
+	hosttest.Shorten(t, &retryPause, 0)
 	for name, c := range map[string]struct {
 		later         string // the host's responses from the second ps on
 		running, know bool
@@ -274,7 +278,7 @@ func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, answers := range []int{0, 1} {
 			var asked atomic.Int32
-			way := Transport{Prefix: []string{"ssh", "{host}"}, Through: func(ctx context.Context, _ string, _ []string, _, _ io.Writer) (int, error) {
+			way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: func(ctx context.Context, _ string, _ []string, _, _ io.Writer) (int, error) {
 				if int(asked.Add(1)) <= answers {
 					return 0, nil
 				}
@@ -282,7 +286,7 @@ func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 				return 0, ctx.Err()
 			}}
 			s, err := Inspect(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"})
-			if alive := answers > 0; (err == nil) != alive || alive != (asked.Load() > 1) || s.Server.Known() || !alive && s.Took > DefaultTimeout+time.Second {
+			if alive := answers > 0; (err == nil) != alive || alive != (asked.Load() > 1) || s.Server.Known() || !alive && s.Took > transport.DefaultTimeout+time.Second {
 				t.Errorf("%d answers: asked %d times in %v: %v, %q", answers, asked.Load(), s.Took, err, s.Server.Unknown)
 			}
 		}
@@ -312,7 +316,7 @@ func TestABackupIsToldFromWhatAnSSTHasLeft(t *testing.T) {
 }
 
 func TestADataDirectoryWithAnAwkwardNameIsReadThroughARealSSHServer(t *testing.T) {
-	way := Transport{Prefix: startSSHD(t).Prefix("id", "known_hosts")}
+	way := transport.Transport{Prefix: hosttest.StartSSHD(t).Prefix("id", "known_hosts")}
 	home := t.TempDir()
 	mark := filepath.Join(home, "mark")
 	for _, name := range []string{"it's $(touch " + strings.ReplaceAll(mark, "/", "%2f") + ") `id`; a", "x\"y\\z * ~ &", "-rf", "ä #1"} {
@@ -323,38 +327,38 @@ func TestADataDirectoryWithAnAwkwardNameIsReadThroughARealSSHServer(t *testing.T
 		if err := os.WriteFile(filepath.Join(dir, "grastate.dat"), []byte(stopped), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		state, err := Inspect(t.Context(), way, loopback, Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
+		state, err := Inspect(t.Context(), way, hosttest.Loopback, Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
 		if err != nil || state.Grastate.Value == nil || state.Grastate.Value.Seqno != 1204 || state.Disk.Value.Size <= 0 || !slices.Equal(state.Log.Value.Lines, strings.Split(strings.TrimSpace(stopped), "\n")) {
 			t.Errorf("%q: %+v %v", name, state, err)
 		}
 	}
 	files, err := os.ReadDir(home)
-	if err != nil || len(files) != 4 || exists(mark) {
+	if err != nil || len(files) != 4 || hosttest.Exists(mark) {
 		t.Errorf("%v %v", files, err)
 	}
 }
 
 func TestADataDirectoryMayBeDirectlyBelowTheRoot(t *testing.T) {
 	for dir, safe := range map[string]bool{"/data": true, "/srv": true, "/": false, "/var": false, "/etc": false} {
-		if why := unsafeDir(dir); (why == "") != safe {
+		if why := UnsafeDir(dir); (why == "") != safe {
 			t.Errorf("%s: %q", dir, why)
 		}
 	}
 }
 
 func TestARefusalOfSudoIsNeverAFact(t *testing.T) {
-	for said, want := range map[string]Kind{
-		"": Failed,
-		"sudo: unable to resolve host db1: Name or service not known": Failed,
-		"sudo-rs: I am sorry galeratop. I cannot do that":             Denied,
-		"sudo: Ein Passwort ist notwendig":                            Denied,
-		"doas: Authentication required":                               Denied,
-		"sudo: test: command not found":                               Missing,
+	for said, want := range map[string]transport.Kind{
+		"": transport.Failed,
+		"sudo: unable to resolve host db1: Name or service not known": transport.Failed,
+		"sudo-rs: I am sorry galeratop. I cannot do that":             transport.Denied,
+		"sudo: Ein Passwort ist notwendig":                            transport.Denied,
+		"doas: Authentication required":                               transport.Denied,
+		"sudo: test: command not found":                               transport.Missing,
 	} {
 		way := fakeHost(t, "echo '"+said+"' >&2; exit 1")
-		_, err := way.Run(t.Context(), "db1", reading("test"))
-		if exists := Exists(t.Context(), way, "db1", "/x"); kindOf(err) != want || exists.Known() != (want == Failed) {
-			t.Errorf("%q: %s, %+v", said, kindOf(err), exists)
+		_, err := way.Run(t.Context(), "db1", transport.Reading("test"))
+		if exists := Exists(t.Context(), way, "db1", "/x"); transport.KindOf(err) != want || exists.Known() != (want == transport.Failed) {
+			t.Errorf("%q: %s, %+v", said, transport.KindOf(err), exists)
 		}
 	}
 }
@@ -365,7 +369,7 @@ func TestTheDefaultDataDirectoryIsThatOfTheServerProgram(t *testing.T) {
 		`[ $1 = ls ] && echo ibdata1`:                                     usualDataDir,
 		`[ $1 = ls ]`:                                                     "",
 	} {
-		r := reader{
+		r := Reader{
 			ctx: t.Context(), transport: fakeHost(t, script), host: "db1",
 			facts: Facts{Flavour: model.FlavourMariaDB},
 		}

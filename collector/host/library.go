@@ -12,7 +12,7 @@ import (
 const libraryMark = `[0-9]+\.[0-9]+\([0-9A-Za-z]+\)`
 
 // library reads the version of the Galera library that the next start loads.
-func (r *reader) library(options Part[Options]) Part[galera.Library] {
+func (r *Reader) library(options Part[Options]) Part[galera.Library] {
 	file := r.facts.Provider
 	if value := options.Value.Values["wsrep_provider"]; value != "" {
 		file = value

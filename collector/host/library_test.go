@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -20,7 +21,7 @@ func TestALibraryThatDoesNotTellItsVersionIsUnknown(t *testing.T) {
 		}
 	}
 	// A transport that cannot pass the grep pattern remains usable for other commands.
-	r := reader{ctx: t.Context(), transport: Transport{Prefix: []string{"/opt/wrapper"}}, facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"}}
+	r := Reader{ctx: t.Context(), transport: transport.Transport{Prefix: []string{"/opt/wrapper"}}, facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"}}
 	if l := r.library(known(Options{})); !strings.Contains(l.Unknown, "is not safe") || r.fatalErr() != nil {
 		t.Errorf("%q %v", l.Unknown, r.fatalErr())
 	}

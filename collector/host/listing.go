@@ -9,38 +9,39 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/model"
 )
 
-// listing has all files of some trees, by path.
-type listing map[string]listedFile
+// Listing has all files of some trees, by path.
+type Listing map[string]listedFile
 
 type listedFile struct {
 	size     int64
 	modified string
 }
 
-func listCommand(as string, paths ...string) Command {
+func ListCommand(as string, paths ...string) transport.Command {
 	const format = `%s:%Ts:%p\n`
-	return readingAs(as, slices.Concat([]string{"find"}, paths, []string{"-not", "-type", "d", "-printf", format})...)
+	return transport.ReadingAs(as, slices.Concat([]string{"find"}, paths, []string{"-not", "-type", "d", "-printf", format})...)
 }
 
 // list returns the files below some paths, without a prefix.
-func (r *reader) list(as, prefix string, paths ...string) (listing, error) {
-	c := listCommand(as, paths...)
-	c.stopped, c.volume = r.stopped, r.volume
+func (r *Reader) list(as, prefix string, paths ...string) (Listing, error) {
+	c := ListCommand(as, paths...)
+	c.Stopped, c.Volume = r.stopped, r.volume
 	out, err := r.transport.Run(r.ctx, r.host, c)
 	if err == nil && out.Truncated { // tens of thousands of tables
 		var whole bytes.Buffer
-		c.stdout, c.Timeout = &whole, transferTimeout
+		c.Stdout, c.Timeout = &whole, transferTimeout
 		_, err = r.transport.Run(r.ctx, r.host, c)
 		out.Stdout = whole.Bytes()
 	}
 	if err != nil {
 		return nil, err
 	}
-	files := listing{}
+	files := Listing{}
 	for line := range strings.SplitSeq(string(out.Stdout), "\n") {
 		fields := strings.SplitN(line, ":", 3)
 		if size, err := strconv.ParseInt(fields[0], 10, 64); err == nil && len(fields) == 3 {
@@ -53,18 +54,18 @@ func (r *reader) list(as, prefix string, paths ...string) (listing, error) {
 	return files, nil
 }
 
-// listData lists a data directory, or its copy. It leaves out what may change although the server is stopped.
-func (r *reader) listData(dir string) (listing, error) {
+// ListData lists a data directory, or its copy. It leaves out what may change although the server is stopped.
+func (r *Reader) ListData(dir string) (Listing, error) {
 	files, err := r.list("", dir, dir)
 	maps.DeleteFunc(files, func(file string, _ listedFile) bool {
 		isLog := slices.Contains([]string{".err", ".log"}, path.Ext(file)) && path.Dir(file) == "/"
-		return isLog || file == "/"+hostnotes.File || strings.HasPrefix(file, "/"+grastateFile+copyMark)
+		return isLog || file == "/"+hostnotes.File || strings.HasPrefix(file, "/"+GrastateFile+copyMark)
 	})
 	return files, err
 }
 
 // firstNotIn returns a file that the other listing lacks, or has with another size or time; "" if there is none.
-func (l listing) firstNotIn(other listing) string {
+func (l Listing) firstNotIn(other Listing) string {
 	for _, file := range slices.Sorted(maps.Keys(l)) {
 		if other[file] != l[file] {
 			return model.Printable(file, lineLimit)
@@ -73,7 +74,7 @@ func (l listing) firstNotIn(other listing) string {
 	return ""
 }
 
-func (l listing) size() (bytes int64) {
+func (l Listing) size() (bytes int64) {
 	for _, f := range l {
 		bytes += f.size
 	}
@@ -84,7 +85,7 @@ func (l listing) size() (bytes int64) {
 var emptyTables = map[string]int64{".MYD": 0, ".MAD": 8192, ".CSV": 0, ".ARZ": 0}
 
 // unreplicated returns the application's tables with rows that Galera may not have sent to any other node.
-func (l listing) unreplicated() (tables []string) {
+func (l Listing) unreplicated() (tables []string) {
 	for file, f := range l {
 		schema, name := path.Base(path.Dir(file)), path.Base(file)
 		empty, isLocal := emptyTables[path.Ext(name)]

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -14,8 +15,8 @@ const storedCIB = "/var/lib/pacemaker/cib/cib.xml"
 
 // ReadPacemaker returns Pacemaker if it manages a server on the host, whether that runs or not, and else nil. Pacemaker's
 // commands are run only where there are signs of it. The error says that the host could not even be searched for those.
-func ReadPacemaker(ctx context.Context, w Transport, name string) (*model.Manager, error) {
-	r := reader{ctx: ctx, transport: w, host: name}
+func ReadPacemaker(ctx context.Context, w transport.Transport, name string) (*model.Manager, error) {
+	r := Reader{ctx: ctx, transport: w, host: name}
 	list, err := r.processList()
 	runs := func(prefix string) bool {
 		return slices.ContainsFunc(list, func(p process) bool { return strings.HasPrefix(p.name, prefix) })
@@ -36,7 +37,7 @@ func ReadPacemaker(ctx context.Context, w Transport, name string) (*model.Manage
 	}
 	configured := r.storedServerResource()
 	// A remote node stores no configuration. Where there is neither that nor crm_mon, Pacemaker is some container's.
-	isRemoteNode := !runs("pacemakerd") && kindOf(err) != Missing
+	isRemoteNode := !runs("pacemakerd") && transport.KindOf(err) != transport.Missing
 	switch {
 	case configured.Value:
 		return unread(storedCIB + " has a resource for the server")
@@ -46,9 +47,9 @@ func ReadPacemaker(ctx context.Context, w Transport, name string) (*model.Manage
 	return nil, r.fatalErr()
 }
 
-func (r *reader) pacemakerStatus() (PacemakerStatus, error) {
+func (r *Reader) pacemakerStatus() (PacemakerStatus, error) {
 	text, err := r.run("crm_mon", "--one-shot", "--inactive", "--output-as=xml")
-	if kindOf(err) == Failed { // before Pacemaker 2.0.3
+	if transport.KindOf(err) == transport.Failed { // before Pacemaker 2.0.3
 		text, err = r.run("crm_mon", "--inactive", "--as-xml")
 	}
 	if err != nil {
@@ -62,9 +63,9 @@ func (r *reader) pacemakerStatus() (PacemakerStatus, error) {
 }
 
 // storedServerResource reports whether Pacemaker's configuration on disk has a resource that starts a server.
-func (r *reader) storedServerResource() Part[bool] {
+func (r *Reader) storedServerResource() Part[bool] {
 	_, err := r.run("grep", "-qE", "type=.("+pacemakerAgents+")[^-_a-z]", storedCIB)
-	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && (e.Exit == 1 || strings.Contains(e.Text, "No such file")) {
+	if e, ok := errors.AsType[*transport.Error](err); ok && e.Kind == transport.Failed && (e.Exit == 1 || strings.Contains(e.Text, "No such file")) {
 		return known(false)
 	}
 	if err != nil {
@@ -75,8 +76,8 @@ func (r *reader) storedServerResource() Part[bool] {
 
 // ReadBootstraps returns why the next ordinary start would bootstrap a cluster, or "": by the option files, and by
 // anything else that is passed to the server.
-func ReadBootstraps(ctx context.Context, w Transport, name string, facts Facts) (files, passed Part[string]) {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadBootstraps(ctx context.Context, w transport.Transport, name string, facts Facts) (files, passed Part[string]) {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	options := r.options()
 	files = Part[string]{Value: options.Value.Bootstraps(), Unknown: options.Unknown}
 	return files, r.bootstraps(known(Options{}), r.unit(), r.dataDir(options))

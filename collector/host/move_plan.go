@@ -25,29 +25,29 @@ var (
 	entryForm = regexp.MustCompile(`^\.?[^ /.][^ /]*$`)
 )
 
-// movePlan sorts the entries of a data directory.
-type movePlan struct {
-	renamed, copied []string
-	// resumes is the copy that an earlier move has begun to fill, or "".
-	resumes  string
+// MovePlan sorts the entries of a data directory.
+type MovePlan struct {
+	Renamed, Copied []string
+	// Resumes is the copy that an earlier move has begun to fill, or "".
+	Resumes  string
 	complete bool // that move has ended
 }
 
 // Movable reports whether Move can keep the data.
-func (d *Data) Movable() bool { return len(d.move.renamed) > 0 && d.Reusable == "" }
+func (d *Data) Movable() bool { return len(d.MovePlan.Renamed) > 0 && d.Reusable == "" }
 
 // Moved reports whether an earlier Move has taken the data, or a part of it.
-func (d *Data) Moved() bool { return d.move.resumes != "" }
+func (d *Data) Moved() bool { return d.MovePlan.Resumes != "" }
 
 // MovePath returns where Move puts the data.
-func (d *Data) MovePath(stamp string) string { return cmp.Or(d.move.resumes, d.CopyPath(stamp)) }
+func (d *Data) MovePath(stamp string) string { return cmp.Or(d.MovePlan.Resumes, d.CopyPath(stamp)) }
 
 // mayMove reports whether a rename is possible, and leaves a directory in which the server can start.
-func (s *State) mayMove(files listing) bool {
+func (s *State) mayMove(files Listing) bool {
 	d := &s.Data.Value
 	isEngines := func(file string) bool { return path.Dir(file) != "/" && engineFile.MatchString(path.Base(file)) }
 	switch {
-	case s.flavour != model.FlavourMariaDB, s.Unit.Value.Contained: // their scripts may initialise a new database
+	case s.Flavour != model.FlavourMariaDB, s.Unit.Value.Contained: // their scripts may initialise a new database
 		return false
 	case d.ParentDisk.mount == "", d.ParentDisk.mount != s.Disk.Value.mount:
 		return false
@@ -60,9 +60,9 @@ func (s *State) mayMove(files listing) bool {
 }
 
 // planMove returns the zero plan if the data must be copied.
-func (r *reader) planMove(s *State, files listing) (plan movePlan) {
+func (r *Reader) planMove(s *State, files Listing) (plan MovePlan) {
 	if !s.mayMove(files) {
-		return movePlan{}
+		return MovePlan{}
 	}
 	renames := map[string]bool{}
 	for file := range files {
@@ -71,28 +71,28 @@ func (r *reader) planMove(s *State, files listing) (plan movePlan) {
 	for _, name := range slices.Sorted(maps.Keys(renames)) {
 		switch {
 		case !entryForm.MatchString(name):
-			return movePlan{}
-		case name == grastateFile: // it goes first, so that no start takes a part of the data for the whole
-			plan.renamed = slices.Insert(plan.renamed, 0, name)
+			return MovePlan{}
+		case name == GrastateFile: // it goes first, so that no start takes a part of the data for the whole
+			plan.Renamed = slices.Insert(plan.Renamed, 0, name)
 		case renames[name]:
-			plan.renamed = append(plan.renamed, name)
+			plan.Renamed = append(plan.Renamed, name)
 		default:
-			plan.copied = append(plan.copied, name)
+			plan.Copied = append(plan.Copied, name)
 		}
 	}
-	if len(renames) > mostElsewhere || !slices.Contains(plan.copied, "mysql") {
-		return movePlan{}
+	if len(renames) > mostElsewhere || !slices.Contains(plan.Copied, "mysql") {
+		return MovePlan{}
 	}
-	plan.resumes, plan.complete = r.earlierMove(&s.Data.Value, files, renames)
+	plan.Resumes, plan.complete = r.earlierMove(&s.Data.Value, files, renames)
 	return plan
 }
 
 // earlierMove returns the copy into which this data has been moved, or "", and whether all of it is there.
-func (r *reader) earlierMove(d *Data, files listing, renames map[string]bool) (dir string, complete bool) {
+func (r *Reader) earlierMove(d *Data, files Listing, renames map[string]bool) (dir string, complete bool) {
 	isRenamed := func(file string) bool { return renames[topEntry(file)] }
 	staying := files.only(func(file string) bool { return !isRenamed(file) })
 	if newest := r.newestCopyWith(d, staying); newest != "" {
-		if kept, err := r.listData(newest); err == nil && len(kept.only(isRenamed)) == 0 {
+		if kept, err := r.ListData(newest); err == nil && len(kept.only(isRenamed)) == 0 {
 			return newest, len(files.only(isRenamed)) == 0
 		}
 	}
@@ -107,7 +107,7 @@ func (r *reader) earlierMove(d *Data, files listing, renames map[string]bool) (d
 	return dir, dir != ""
 }
 
-func (l listing) only(wanted func(file string) bool) listing {
+func (l Listing) only(wanted func(file string) bool) Listing {
 	some := maps.Clone(l)
 	maps.DeleteFunc(some, func(file string, _ listedFile) bool { return !wanted(file) })
 	return some
@@ -123,7 +123,7 @@ func topEntry(file string) string {
 }
 
 // comesWithSST reports whether a listed file is of the databases, or of their logs.
-func (s *State) comesWithSST(file string, files listing) bool {
+func (s *State) comesWithSST(file string, files Listing) bool {
 	if name := file[1:]; engineFile.MatchString(name) || galeraFile.MatchString(name) {
 		return true
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // Network is what a Linux host has of addresses and listening TCP ports.
@@ -35,8 +36,8 @@ func (n *Network) Taken(at netip.AddrPort) bool {
 }
 
 // ReadNetwork reads the kernel's tables. It connects to nothing: a waiting SST would take a connection for its donor's.
-func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
-	r := reader{ctx: ctx, transport: w, host: name}
+func ReadNetwork(ctx context.Context, w transport.Transport, name string) Part[Network] {
+	r := Reader{ctx: ctx, transport: w, host: name}
 	if c, _ := r.container(); c != nil && c.Status != container.Running { // a helper's network is not the node's
 		if !c.HostNetwork {
 			return known(Network{unassigned: true})
@@ -48,7 +49,7 @@ func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
 		return unknownErr[Network](err)
 	}
 	sockets, err := r.runPartly("grep", "-hE", "local_address|.0000.0A", "/proc/net/tcp", "/proc/net/tcp6")
-	if kindOf(err) == BadName { // an unknown prefix gets only plain words; sudoers has the form above
+	if transport.KindOf(err) == transport.BadName { // an unknown prefix gets only plain words; sudoers has the form above
 		sockets, err = r.runPartly("grep", "-he", "local_address", "-e", ".0000.0A", "/proc/net/tcp", "/proc/net/tcp6")
 	}
 	if err != nil {
@@ -62,13 +63,13 @@ func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
 }
 
 // runPartly runs a command on several files, of which some may be absent.
-func (r *reader) runPartly(argv ...string) (string, error) {
-	out, err := r.transport.Run(r.ctx, r.host, Command{Argv: argv, OnlyReads: true, stopped: r.stopped})
+func (r *Reader) runPartly(argv ...string) (string, error) {
+	out, err := r.transport.Run(r.ctx, r.host, transport.Command{Argv: argv, OnlyReads: true, Stopped: r.stopped})
 	switch {
-	case err != nil && (kindOf(err) != Failed || out == nil || len(out.Stdout) == 0):
+	case err != nil && (transport.KindOf(err) != transport.Failed || out == nil || len(out.Stdout) == 0):
 		return "", err
 	case out.Truncated:
-		return "", &Error{Host: r.host, Kind: Failed, Command: Line(argv), Text: "output too long"}
+		return "", &transport.Error{Host: r.host, Kind: transport.Failed, Command: transport.Line(argv), Text: "output too long"}
 	}
 	return string(out.Stdout), nil
 }

@@ -5,24 +5,25 @@ import (
 	"path"
 	"slices"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 )
 
-// notesBytes holds a rolling restart of nine nodes.
-const notesBytes = "65536"
+// NotesBytes holds a rolling restart of nine nodes.
+const NotesBytes = "65536"
 
 // notes returns the newest notes in a data directory that has these names in it.
-func (r *reader) notes(dir string, names []string) []hostnotes.Note {
+func (r *Reader) notes(dir string, names []string) []hostnotes.Note {
 	if !slices.Contains(names, hostnotes.File) {
 		return nil
 	}
-	text, _ := r.asServer("tail", "-c", notesBytes, path.Join(dir, hostnotes.File)) // doctor names the rule that is missing
+	text, _ := r.asServer("tail", "-c", NotesBytes, path.Join(dir, hostnotes.File)) // doctor names the rule that is missing
 	return hostnotes.Parse(text)
 }
 
 // ReadNotes returns the newest notes in a host's data directory, or none if they cannot be read.
-func ReadNotes(ctx context.Context, w Transport, name string, facts Facts) []hostnotes.Note {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadNotes(ctx context.Context, w transport.Transport, name string, facts Facts) []hostnotes.Note {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	dir := cleanPath(facts.DataDir)
 	if dir == "" {
 		dir = r.dataDir(r.options()).Value.Path
@@ -30,9 +31,9 @@ func ReadNotes(ctx context.Context, w Transport, name string, facts Facts) []hos
 	if dir == "" {
 		return nil
 	}
-	names, _ := r.listDir(dir)
+	names, _ := r.ListDir(dir)
 	return r.notes(dir, names)
 }
 
 // TakesNotes reports whether notes can be left through the transport.
-func (w Transport) TakesNotes() bool { return w.Known() && w.lockable() == nil }
+func TakesNotes(w transport.Transport) bool { return w.Known() && w.AllowsResidents() == nil }

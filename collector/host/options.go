@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
@@ -37,8 +38,8 @@ var mysqlReaders = [][]string{
 	{"my_print_defaults", "{defaults}", "mysqld", "server"}, {"mysqld", "{defaults}", "--print-defaults"},
 }
 
-// withDefaults expands {defaults} to the option file and group suffix, and {arguments} to the unit's arguments.
-func withDefaults(argv []string, facts *Facts) []string {
+// WithDefaults expands {defaults} to the option file and group suffix, and {arguments} to the unit's arguments.
+func WithDefaults(argv []string, facts *Facts) []string {
 	out := make([]string, 0, len(argv)+1)
 	for _, word := range argv {
 		switch word {
@@ -141,7 +142,7 @@ func (o *Options) Bootstraps() string {
 var AddressSearch = []string{"grep", "-RHns", "wsrep.cluster.address", "/etc/my.cnf", "/etc/my.cnf.d", "/etc/mysql"}
 
 // emptyAddresses finds where the option files make the server bootstrap. The server's own tools do not tell that.
-func (r *reader) emptyAddresses(options Part[Options]) (places []string) {
+func (r *Reader) emptyAddresses(options Part[Options]) (places []string) {
 	bootstraps := func(address string) bool { return settings.IsBootstrapAddress(strings.Trim(address, "\"' \t\r\n")) }
 	if !bootstraps(options.Value.Values["wsrep_cluster_address"]) || r.facts.DefaultsFile != "" {
 		return nil
@@ -177,8 +178,8 @@ type FileOptions struct {
 
 // ReadFileOptions reads the option files with the server's own tools, which handle groups, includes and their order.
 // The service unit's arguments are not included.
-func ReadFileOptions(ctx context.Context, w Transport, name string, facts Facts) Part[FileOptions] {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadFileOptions(ctx context.Context, w transport.Transport, name string, facts Facts) Part[FileOptions] {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	text, source, err := r.printOptions()
 	if err != nil {
 		return unknownErr[FileOptions](err)

@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"testing"
+
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 func TestOnlyLinesThatBootstrapAreLocated(t *testing.T) {
@@ -17,7 +19,7 @@ func TestOnlyLinesThatBootstrapAreLocated(t *testing.T) {
 		_, err := io.WriteString(stdout, found)
 		return 2, err // some of the paths are always missing
 	}
-	r := reader{ctx: t.Context(), transport: Transport{Prefix: []string{"ssh", "{host}"}, Through: grep}, host: "db1"}
+	r := Reader{ctx: t.Context(), transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: grep}, host: "db1"}
 	for address, want := range map[string][]string{"gcomm://": {"/etc/mysql/b.cnf:12"}, "gcomm://db1": nil, "": nil} {
 		options := known(Options{Values: map[string]string{"wsrep_cluster_address": address}})
 		if got := r.emptyAddresses(options); !slices.Equal(got, want) {

@@ -10,16 +10,17 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // refutable are the causes that readPresent looks into.
-var refutable = []Cause{
+var refutable = []transport.Cause{
 	model.CauseSpace, errorlog.CauseOwner, errorlog.CausePort, model.CauseOptions, model.CauseGone,
 }
 
 // readPresent adds what may refute the cause that the logs give. A host without such a cause is not asked.
-func (r *reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk]) {
+func (r *Reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk]) {
 	if !dir.Known() {
 		return
 	}
@@ -44,7 +45,7 @@ func (r *reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk
 }
 
 // lacksInodes reports whether a file system is full in the way that its free space does not show.
-func (r *reader) lacksInodes(dir string) bool {
+func (r *Reader) lacksInodes(dir string) bool {
 	const fewest = 100 << 10 // ParseDF takes the counts for KiB
 	text, _ := r.run("df", "-Pi", dir)
 	inodes, _ := ParseDF(text) // some file systems do not count them
@@ -54,8 +55,8 @@ func (r *reader) lacksInodes(dir string) bool {
 // packageFiles are in a data directory, may belong to root, and are never opened by the server.
 var packageFiles = regexp.MustCompile(`^(debian-.*\.flag|.*_upgrade_info|lost\+found|galeratop\..*)$`)
 
-func (r *reader) ownerCorrected(dir string, failed time.Time) bool {
-	foreign, err := r.run("find", dir+"/", "-not", "-user", r.facts.account())
+func (r *Reader) ownerCorrected(dir string, failed time.Time) bool {
+	foreign, err := r.run("find", dir+"/", "-not", "-user", r.facts.Account())
 	matters := func(file string) bool { return !packageFiles.MatchString(path.Base(file)) }
 	if err != nil || failed.IsZero() || slices.ContainsFunc(strings.Fields(foreign), matters) {
 		return false
@@ -67,7 +68,7 @@ func (r *reader) ownerCorrected(dir string, failed time.Time) bool {
 }
 
 // portsFree takes every number in the line and in the server's addresses for a port, since few lines name theirs.
-func (r *reader) portsFree(line string) bool {
+func (r *Reader) portsFree(line string) bool {
 	options, network := r.nextOptions(), ReadNetwork(r.ctx, r.transport, r.host)
 	if !options.Known() || !network.Known() {
 		return false
@@ -83,7 +84,7 @@ func (r *reader) portsFree(line string) bool {
 }
 
 // nextOptions returns the options of the next start, those of the unit included.
-func (r *reader) nextOptions() Part[Effective] {
+func (r *Reader) nextOptions() Part[Effective] {
 	facts := r.facts
 	if unit := r.unit(); unit.Known() {
 		facts = facts.WithUnit(&unit.Value)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -13,7 +14,7 @@ import (
 const bootDelay = 5 * time.Minute
 
 // startDelay returns for how long a stopped server's unit will go on refusing a start without a seqno.
-func (r *reader) startDelay(s *State) Part[time.Duration] {
+func (r *Reader) startDelay(s *State) Part[time.Duration] {
 	if r.facts.Flavour != model.FlavourPXC || s.Unit.Value.Name == "" || s.Server.Value.Running {
 		return Part[time.Duration]{}
 	}
@@ -29,7 +30,7 @@ func (r *reader) startDelay(s *State) Part[time.Duration] {
 	case up >= bootDelay:
 		return Part[time.Duration]{}
 	case !IsUnitName(s.Unit.Value.Name):
-		return unknown[time.Duration](quote(s.Unit.Value.Name) + " is not the name of a unit")
+		return unknown[time.Duration](transport.Quote(s.Unit.Value.Name) + " is not the name of a unit")
 	}
 	before, err := r.run("systemctl", "show", "--no-pager", "--property=ExecStartPre", s.Unit.Value.Name)
 	switch {
@@ -58,7 +59,7 @@ const pxcInitScript = "/etc/init.d/mysql"
 const noProvider = "--wsrep-provider=none"
 
 // printedOptions reads the table of --help, and takes what noProvider has hidden from the option files and the unit.
-func (r *reader) printedOptions(help string) map[string][]string {
+func (r *Reader) printedOptions(help string) map[string][]string {
 	printed := parseEffective(help)
 	if r.facts.Flavour == model.FlavourMariaDB || len(printed) == 0 {
 		return printed

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,13 +33,13 @@ var transferOptions = []string{
 var ProgramDirs = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
 
 // ReadTransfer reads a host. dirs are further places of programs.
-func ReadTransfer(ctx context.Context, w Transport, name string, facts Facts, dirs ...string) Part[Transfer] {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadTransfer(ctx context.Context, w transport.Transport, name string, facts Facts, dirs ...string) Part[Transfer] {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	server := "mysqld"
 	if facts.Flavour == model.FlavourMariaDB {
 		server = "--mysqld" // all groups that the server reads
 	}
-	text, err := r.run(withDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &facts)...)
+	text, err := r.run(WithDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &facts)...)
 	if err != nil {
 		return unknownErr[Transfer](err)
 	}
@@ -80,7 +81,7 @@ func hashStart(password string) string {
 
 // programs lists directories. If the scripts themselves are not among them, the server has a PATH of its own, and the
 // absence of a program would prove nothing.
-func (r *reader) programs(dirs []string) Part[[]string] {
+func (r *Reader) programs(dirs []string) Part[[]string] {
 	text, err := r.runPartly(append([]string{"ls", "-1"}, dirs...)...)
 	if err != nil {
 		return unknownErr[[]string](err)
@@ -93,7 +94,7 @@ func (r *reader) programs(dirs []string) Part[[]string] {
 }
 
 // ReadDisk reads the file system of the data directory.
-func ReadDisk(ctx context.Context, w Transport, name string, facts Facts) Part[Disk] {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadDisk(ctx context.Context, w transport.Transport, name string, facts Facts) Part[Disk] {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.disk(r.dataDir(r.options()))
 }

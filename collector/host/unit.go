@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
@@ -27,8 +28,8 @@ type Unit struct {
 	// Contained means that this is a container's, which cannot be changed but by creating the container anew.
 	Contained bool `json:"contained,omitempty"`
 
-	// positionless means that it starts a crashed server without recovering its position.
-	positionless bool `json:"-"`
+	// Positionless means that it starts a crashed server without recovering its position.
+	Positionless bool `json:"-"`
 }
 
 // Argument is an option on the server's command line.
@@ -99,7 +100,7 @@ func unitIn(text string) string {
 
 // WithUnit adds the unit's server arguments to the facts, except those that BootstrapArgument reports.
 func (f Facts) WithUnit(u *Unit) Facts {
-	f.contained, f.Arguments = u.Contained, slices.Clip(f.Arguments)
+	f.Contained, f.Arguments = u.Contained, slices.Clip(f.Arguments)
 	for i := range u.Arguments {
 		a := &u.Arguments[i]
 		switch name, value := readOption(strings.TrimPrefix(a.Text, "--")); {
@@ -127,13 +128,13 @@ var unitForm = lazy.Regexp(`^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$`)
 func IsUnitName(word string) bool { return unitForm().MatchString(word) }
 
 // ReadUnit asks a host's service manager what it would start the server with.
-func ReadUnit(ctx context.Context, w Transport, name string, facts Facts) Part[Unit] {
-	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
+func ReadUnit(ctx context.Context, w transport.Transport, name string, facts Facts) Part[Unit] {
+	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	return r.unit()
 }
 
 // unit reads the server's unit, including drop-ins and environment files.
-func (r *reader) unit() Part[Unit] {
+func (r *Reader) unit() Part[Unit] {
 	if c, err := r.container(); err != nil {
 		return unknownErr[Unit](err)
 	} else if c != nil {
@@ -142,8 +143,8 @@ func (r *reader) unit() Part[Unit] {
 	return r.hostUnit()
 }
 
-func (r *reader) hostUnit() Part[Unit] {
-	names := units[r.facts.Flavour]
+func (r *Reader) hostUnit() Part[Unit] {
+	names := UnitNames[r.facts.Flavour]
 	if r.facts.Unit != "" {
 		names = []string{r.facts.Unit}
 	}
@@ -151,7 +152,7 @@ func (r *reader) hostUnit() Part[Unit] {
 	case names == nil:
 		return unknown[Unit]("the server type is not known")
 	case !IsUnitName(names[0]):
-		return unknown[Unit](quote(names[0]) + " is not the name of a unit")
+		return unknown[Unit](transport.Quote(names[0]) + " is not the name of a unit")
 	}
 	text, err := r.run(append(slices.Clone(showUnit), names...)...)
 	if err != nil {
@@ -163,7 +164,7 @@ func (r *reader) hostUnit() Part[Unit] {
 	var u Unit
 	for _, block := range slices.Compact(strings.Split(strings.TrimSpace(text), "\n\n")) { // aliases repeat their unit
 		is := properties(block)
-		if first(is["LoadState"]) != "loaded" || first(is["Id"]) == bootstrapUnit {
+		if first(is["LoadState"]) != "loaded" || first(is["Id"]) == BootstrapUnit {
 			continue
 		}
 		if err := r.addUnit(&u, is); err != nil {
@@ -177,11 +178,11 @@ func (r *reader) hostUnit() Part[Unit] {
 }
 
 // systemd reports whether the host was booted with systemd, which creates /run/systemd/system.
-func (r *reader) systemd() (booted, known bool) {
+func (r *Reader) systemd() (booted, known bool) {
 	names, err := r.run("ls", "-1", "/run/systemd")
 	if err != nil {
-		kind := kindOf(err)
-		return false, kind == Failed || kind == Missing
+		kind := transport.KindOf(err)
+		return false, kind == transport.Failed || kind == transport.Missing
 	}
 	return slices.Contains(strings.Split(names, "\n"), "system"), true
 }
@@ -207,7 +208,7 @@ func first(values []string) string {
 }
 
 // addUnit adds one unit's arguments. Every loaded unit counts, since any of them might be started.
-func (r *reader) addUnit(u *Unit, is map[string][]string) error {
+func (r *Reader) addUnit(u *Unit, is map[string][]string) error {
 	name := strings.TrimSuffix(first(is["Id"]), ".service")
 	if u.Name == "" {
 		u.Name, u.User = name, first(is["User"])
@@ -238,7 +239,7 @@ func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 			}
 			continue
 		}
-		u.positionless = u.positionless || (u.Name == name && !passesPosition().MatchString(line))
+		u.Positionless = u.Positionless || (u.Name == name && !passesPosition().MatchString(line))
 		u.Arguments = append(u.Arguments, env.expand(line[at[1]:], "the unit "+name)...)
 	}
 	return nil
@@ -299,7 +300,7 @@ func (e environment) expand(line, from string) []Argument {
 
 // environment returns the server's environment: systemd's own, overridden by the unit's, overridden by its environment
 // files.
-func (r *reader) environment(is map[string][]string) (environment, error) {
+func (r *Reader) environment(is map[string][]string) (environment, error) {
 	var env environment
 	if r.facts.Environ != nil {
 		// This process runs in the unit, so systemd has already merged them.

@@ -4,6 +4,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/lazy"
 )
 
@@ -12,7 +13,7 @@ import (
 var bootstrapMarkers = []string{"/run/mariadb-wsrep-new-cluster", "/run/mysqld/wsrep-new-cluster", "/run/mariadb/wsrep-new-cluster"}
 
 // withoutUnit handles a host where no unit starts the server. Whatever does start it may read a leftover marker.
-func (r *reader) withoutUnit() Part[Unit] {
+func (r *Reader) withoutUnit() Part[Unit] {
 	var env environment
 	for _, file := range bootstrapMarkers {
 		if err := r.environmentFile(&env, file); err != nil {
@@ -27,13 +28,13 @@ func (r *reader) withoutUnit() Part[Unit] {
 }
 
 // environmentFile adds the variables from a file or glob pattern. Missing files are ignored.
-func (r *reader) environmentFile(env *environment, file string) error {
+func (r *Reader) environmentFile(env *environment, file string) error {
 	dir, pattern := path.Split(cleanPath(file))
 	if dir == "" || strings.ContainsAny(dir, "*?[") {
-		return &Error{Host: r.host, Kind: BadName, Text: "the unit reads its environment from " + quote(file) + ", which cannot be followed"}
+		return &transport.Error{Host: r.host, Kind: transport.BadName, Text: "the unit reads its environment from " + transport.Quote(file) + ", which cannot be followed"}
 	}
 	names, err := r.run("ls", "-1", path.Clean(dir))
-	if kindOf(err) == Failed {
+	if transport.KindOf(err) == transport.Failed {
 		return nil // no such directory
 	}
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -20,16 +21,16 @@ const (
 
 // showState asks systemd for the state of a flavour's units, and of a configured one. Any user may do that, so it needs no
 // rule in sudoers. Without D-Bus only root may, and gets the short list.
-func showState(ctx context.Context, w Transport, name string, flavour model.Flavour, own string) (*Output, error) {
-	show := func(properties string) Command {
-		return reading(slices.Concat([]string{"systemctl", "show", "--no-pager", properties, bootstrapUnit}, units[flavour])...)
+func showState(ctx context.Context, w transport.Transport, name string, flavour model.Flavour, own string) (*transport.Output, error) {
+	show := func(properties string) transport.Command {
+		return transport.Reading(slices.Concat([]string{"systemctl", "show", "--no-pager", properties, BootstrapUnit}, UnitNames[flavour])...)
 	}
 	full := show(fullState)
 	if IsUnitName(own) {
 		full.Argv = append(full.Argv, own)
 	}
-	out, err := w.withoutSudo().Run(ctx, name, full)
-	if err == nil || isSilent(err) || !w.makesRoot() && kindOf(err) != Denied {
+	out, err := w.WithoutSudo().Run(ctx, name, full)
+	if err == nil || transport.IsSilent(err) || !w.MakesRoot() && transport.KindOf(err) != transport.Denied {
 		return out, err
 	}
 	return w.Run(ctx, name, show(shortState))
@@ -48,7 +49,7 @@ type UnitState struct {
 
 // UnitState finds the server's unit and its state. customStart says that a start is configured, whose unit, if it names
 // one, is Facts.Unit.
-func (r *reader) UnitState(customStart bool) (s UnitState, _ error) {
+func (r *Reader) UnitState(customStart bool) (s UnitState, _ error) {
 	own := r.facts.Unit
 	out, err := showState(r.ctx, r.transport, r.host, r.facts.Flavour, own)
 	if err != nil {
@@ -72,12 +73,12 @@ func (r *reader) UnitState(customStart bool) (s UnitState, _ error) {
 // shownUnits are the units that may run the server. A configured one is shown last.
 type shownUnits struct{ usual, masked, bootstrap, last errorlog.Unit }
 
-func (s *UnitState) takeUnits(out *Output, flavour model.Flavour) (found shownUnits) {
+func (s *UnitState) takeUnits(out *transport.Output, flavour model.Flavour) (found shownUnits) {
 	for block := range strings.SplitSeq(string(out.Stdout), "\n\n") { // one for each unit, with aliases resolved
 		u := parseUnit(properties(block))
-		active, ours := u.Active != "inactive" && u.Active != "failed", slices.Contains(units[flavour], u.Name)
+		active, ours := u.Active != "inactive" && u.Active != "failed", slices.Contains(UnitNames[flavour], u.Name)
 		switch {
-		case u.Name+".service" == bootstrapUnit:
+		case u.Name+".service" == BootstrapUnit:
 			found.bootstrap, s.Bootstrapped = u, flavour == model.FlavourPXC && active
 			s.ScriptOnly = flavour == model.FlavourPXC && u.Load == "not-found"
 		case ours && u.Load == "loaded" && (s.Name == "" || (active && !s.Active)):
@@ -126,7 +127,7 @@ func unitCommands(lines []string) (all []errorlog.UnitCommand) {
 }
 
 // addUnitState adds the state of the unit to the evidence about a server that has no process.
-func (r *reader) addUnitState(h *errorlog.Host) {
+func (r *Reader) addUnitState(h *errorlog.Host) {
 	if r.fatalErr() != nil {
 		return
 	}
@@ -136,26 +137,26 @@ func (r *reader) addUnitState(h *errorlog.Host) {
 	}
 	journal := ""
 	if s.Server.Failed() {
-		unit := cmp.Or(r.facts.Unit, s.Name, defaultUnit(r.facts.Flavour))
+		unit := cmp.Or(r.facts.Unit, s.Name, DefaultUnit(r.facts.Flavour))
 		journal, _ = r.run("journalctl", "--no-pager", "-o", "cat", "-n", "1000", "-u", unit)
 	}
 	h.AddUnit(s.Server, journal)
 }
 
-// units lists each flavour's unit names, the most common first.
-var units = map[model.Flavour][]string{
+// UnitNames lists each flavour's unit names, the most common first.
+var UnitNames = map[model.Flavour][]string{
 	model.FlavourMariaDB: {"mariadb", "mysql", "mysqld"},
 	model.FlavourPXC:     {"mysql", "mysqld"},
 	model.FlavourMySQL:   {"mysqld", "mysql"},
 }
 
-// bootstrapUnit runs the first node of a PXC cluster until that server stops. Restarting it bootstraps again, and
+// BootstrapUnit runs the first node of a PXC cluster until that server stops. Restarting it bootstraps again, and
 // stopping the normal unit does nothing.
-const bootstrapUnit = "mysql@bootstrap.service"
+const BootstrapUnit = "mysql@bootstrap.service"
 
-// defaultUnit returns the most common unit name, or "" for an unknown flavour.
-func defaultUnit(f model.Flavour) string {
-	if known := units[f]; known != nil {
+// DefaultUnit returns the most common unit name, or "" for an unknown flavour.
+func DefaultUnit(f model.Flavour) string {
+	if known := UnitNames[f]; known != nil {
 		return known[0]
 	}
 	return ""

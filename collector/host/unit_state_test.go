@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,20 +21,20 @@ func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 			"mariadb.service: Control process exited, code=exited, status=3\n"
 		limit = "mariadb.service: Start request repeated too quickly.\n"
 	)
-	failed, three := unitIs("failed", "failed", "exit-code"), "code=exited ; status=3"
+	failed, three := hosttest.UnitIs("failed", "failed", "exit-code"), "code=exited ; status=3"
 	for name, c := range map[string]struct {
 		unit, journal string
 		state         model.OutageState
 		cause, quote  string
 	}{
-		"stopped":       {unitIs("inactive", "dead", "signal"), limit, model.OutageEnded, "", ""},
-		"between two":   {unitIs("activating", "auto-restart", "signal"), "", model.OutageStarting, "auto-restart", ""},
-		"before":        {unitIs("activating", "start-pre", "success"), "", model.OutageStarting, "activating", ""},
-		"the limit":     {unitIs("failed", "failed", "start-limit-hit"), "", model.OutageFailed, "start-limit", ""},
-		"after crashes": {unitIs("failed", "failed", "signal"), limit, model.OutageFailed, "start-limit", ""},
-		"an old limit":  {unitIs("failed", "failed", "signal"), limit + "Starting mariadb.service...\n", model.OutageEnded, "", ""},
+		"stopped":       {hosttest.UnitIs("inactive", "dead", "signal"), limit, model.OutageEnded, "", ""},
+		"between two":   {hosttest.UnitIs("activating", "auto-restart", "signal"), "", model.OutageStarting, "auto-restart", ""},
+		"before":        {hosttest.UnitIs("activating", "start-pre", "success"), "", model.OutageStarting, "activating", ""},
+		"the limit":     {hosttest.UnitIs("failed", "failed", "start-limit-hit"), "", model.OutageFailed, "start-limit", ""},
+		"after crashes": {hosttest.UnitIs("failed", "failed", "signal"), limit, model.OutageFailed, "start-limit", ""},
+		"an old limit":  {hosttest.UnitIs("failed", "failed", "signal"), limit + "Starting mariadb.service...\n", model.OutageEnded, "", ""},
 		"too long": {
-			unitIs("failed", "failed", "timeout") + execLine("ExecStartPre", "no", "code=killed ; status=15/TERM"), "",
+			hosttest.UnitIs("failed", "failed", "timeout") + execLine("ExecStartPre", "no", "code=killed ; status=15/TERM"), "",
 			model.OutageFailed, "start-timeout", "",
 		},
 		"masked": {"LoadState=masked\nActiveState=inactive\n", "", model.OutageEnded, "masked", ""},
@@ -53,8 +55,8 @@ func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 			model.OutageFailed, "start-post", "no volume",
 		},
 	} {
-		prefix, _ := systemdPrefix(t, c.unit, c.journal)
-		way := Transport{Prefix: prefix}
+		prefix, _ := hosttest.SystemdPrefix(t, c.unit, c.journal)
+		way := transport.Transport{Prefix: prefix}
 		_, h, _ := ReadEvidence(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"}, true)
 		o := h.Outage("db1", nil, time.Time{}, time.Now())
 		if o.State != c.state || o.Cause != c.cause || !strings.HasSuffix(o.Line, c.quote) {

@@ -5,14 +5,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 )
 
 // unitHost is a host with one file in a directory, and its unit changed.
-func unitHost(t *testing.T, file, text, old, with string) Transport {
+func unitHost(t *testing.T, file, text, old, with string) transport.Transport {
 	t.Helper()
-	shown := strings.Replace(shownByMariaDB, old, with, 1)
-	if shown == shownByMariaDB && old != with {
+	shown := strings.Replace(hosttest.ShownByMariaDB, old, with, 1)
+	if shown == hosttest.ShownByMariaDB && old != with {
 		t.Fatalf("%q is not in the unit", old)
 	}
 	dir, name := t.TempDir(), file[strings.LastIndexByte(file, '/')+1:]
@@ -87,7 +89,7 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 		"option files elsewhere":    {"Environment=\\n", `Environment=MYSQL_HOME=/opt/shop\n`},
 		"a pattern for directories": {"/run/mariadb-wsrep-new-cluster", "/etc/*/env"},
 	} {
-		r := reader{ctx: t.Context(), transport: unitHost(t, "/run/x", "", c.old, c.with), host: "db1", facts: Facts{Flavour: model.FlavourMariaDB}}
+		r := Reader{ctx: t.Context(), transport: unitHost(t, "/run/x", "", c.old, c.with), host: "db1", facts: Facts{Flavour: model.FlavourMariaDB}}
 		if f := r.bootstraps(known(Options{}), r.unit(), known(DataDir{})); f.Known() {
 			t.Errorf("%s: %+v", name, f)
 		}
@@ -147,7 +149,7 @@ func TestWhatWasPersistedCounts(t *testing.T) {
 "cat /data/mysqld-auto.cnf") echo '{"Version" : 2 , "mysql_dynamic_variables" : {`+value+`}}';;
 *) exit 1;;
 esac`)
-		r := reader{ctx: t.Context(), transport: way, host: "db1", facts: Facts{Flavour: model.FlavourPXC}}
+		r := Reader{ctx: t.Context(), transport: way, host: "db1", facts: Facts{Flavour: model.FlavourPXC}}
 		if f := r.bootstraps(known(Options{}), known(Unit{}), known(DataDir{Path: "/data"})); !f.Known() || !strings.HasPrefix(f.Value, want) || want == "" && f.Value != "" {
 			t.Errorf("%s: %+v", value, f)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -22,10 +23,10 @@ type Version struct {
 var versionPrinters = [][]string{{"mariadbd", "--version"}, {"mysqld", "--version"}}
 
 // Installed asks a host for the version of the server that is installed there.
-func Installed(ctx context.Context, w Transport, name string) (Version, error) {
+func Installed(ctx context.Context, w transport.Transport, name string) (Version, error) {
 	var first error
 	for _, argv := range versionPrinters {
-		out, err := w.Run(ctx, name, reading(argv...))
+		out, err := w.Run(ctx, name, transport.Reading(argv...))
 		if err == nil {
 			v, err := ParseVersion(string(out.Stdout))
 			if err == nil {
@@ -36,7 +37,7 @@ func Installed(ctx context.Context, w Transport, name string) (Version, error) {
 		if first == nil {
 			first = err
 		}
-		if kindOf(err) != Missing && !refusedToRun(err) { // sudo refuses a program without a rule, also if it is missing
+		if transport.KindOf(err) != transport.Missing && !transport.RefusedToRun(err) { // sudo refuses a program without a rule, also if it is missing
 			break
 		}
 	}
@@ -44,17 +45,17 @@ func Installed(ctx context.Context, w Transport, name string) (Version, error) {
 }
 
 // missingPackage probes for a program from the Galera package. The error means that this is unknown.
-func missingPackage(ctx context.Context, w Transport, name string, v Version) (string, error) {
+func missingPackage(ctx context.Context, w transport.Transport, name string, v Version) (string, error) {
 	const program = "galera_new_cluster"
 	needs := galera.RequiredPackage(v.Flavour, v.Release)
 	if needs == "" {
 		return "", nil
 	}
-	if _, err := w.withoutSudo().Run(ctx, name, reading("sh", "-c", "command -v "+program)); err == nil {
+	if _, err := w.WithoutSudo().Run(ctx, name, transport.Reading("sh", "-c", "command -v "+program)); err == nil {
 		return "", nil
 	}
 	// That may have been refused.
-	r := reader{ctx: ctx, transport: w, host: name}
+	r := Reader{ctx: ctx, transport: w, host: name}
 	names, err := r.runPartly(append([]string{"ls", "-1"}, ProgramDirs...)...)
 	if err != nil || slices.Contains(strings.Fields(names), program) {
 		return "", err
@@ -68,7 +69,7 @@ func ParseVersion(text string) (Version, error) {
 	_, rest, found := strings.Cut(text, " Ver ")
 	v := Version{Release: model.ParseRelease(strings.TrimSpace(rest)), Text: text, Flavour: model.FlavourPlain}
 	if !found || v.Release == 0 {
-		return Version{}, &Error{Kind: Failed, Text: "the server's --version printed no version: " + text}
+		return Version{}, &transport.Error{Kind: transport.Failed, Text: "the server's --version printed no version: " + text}
 	}
 	for _, sign := range []struct {
 		text    string

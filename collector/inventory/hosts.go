@@ -13,6 +13,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/hostport"
@@ -24,11 +26,11 @@ import (
 // Hosts is how the hosts of a cluster's nodes are reached. The zero value reaches
 // none.
 type Hosts struct {
-	Transport host.Transport
+	Transport transport.Transport
 	// Name maps a node's address to its host. If nil, the port is stripped.
 	Name func(address string) string
 	// Custom holds configured commands that replace the defaults.
-	Custom map[host.Operation][]string
+	Custom map[operations.Operation][]string
 	// DefaultsFile returns the --defaults-file of the server at an address. It may be nil.
 	DefaultsFile func(address string) string
 	// User is the OS user the servers run as; mysql if empty.
@@ -53,9 +55,9 @@ func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
 		name = h.Name(n.Address)
 	}
 	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
-		name = host.Stranger
+		name = transport.Stranger
 	}
-	facts.User, facts.Unit, facts.CopyDir = h.User, host.StartedUnit(h.Custom), h.CopyDir
+	facts.User, facts.Unit, facts.CopyDir = h.User, operations.StartedUnit(h.Custom), h.CopyDir
 	if h.DefaultsFile != nil {
 		facts.DefaultsFile = h.DefaultsFile(n.Address)
 	}
@@ -85,7 +87,7 @@ type Reading struct {
 	// Flavour comes from the server or else the host; "" if unknown.
 	Flavour model.Flavour
 	// Service starts and stops the server. If ServiceErr is set, it has only the configured commands.
-	Service    *host.Service
+	Service    *operations.Service
 	ServiceErr error
 	// Installed is the version the next start runs, unless InstalledErr is set.
 	Installed    host.Version
@@ -162,13 +164,13 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	version := func() { r.Installed, r.InstalledErr = host.Installed(ctx, way, name) }
 	parts := []func(){
 		func() { r.State, r.Err = host.Inspect(ctx, way, name, facts) },
-		func() { r.Service, r.ServiceErr = host.Detect(ctx, way, name, facts.Flavour, h.Custom) },
+		func() { r.Service, r.ServiceErr = operations.Detect(ctx, way, name, facts.Flavour, h.Custom) },
 	}
 	if facts.Flavour != "" {
 		parts = append(parts, version)
-	} else if version(); host.IsUnreachable(r.InstalledErr) {
+	} else if version(); transport.IsUnreachable(r.InstalledErr) {
 		r.State, r.Err, r.ServiceErr = host.UnknownState(name, r.InstalledErr), r.InstalledErr, r.InstalledErr
-		r.Service, parts = &host.Service{Custom: h.Custom}, nil
+		r.Service, parts = &operations.Service{Custom: h.Custom}, nil
 	}
 	facts.Flavour = cmp.Or(facts.Flavour, r.Installed.Flavour)
 	r.Flavour = facts.Flavour
@@ -181,8 +183,8 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	if !n.Up() && r.State.Server.Value.Running {
 		readBehindRetries(ctx, way, name, facts, &r.State.Log.Value)
 	}
-	if host.IsUnreachable(r.Err) {
-		way = host.Transport{} // do not wait for it again
+	if transport.IsUnreachable(r.Err) {
+		way = transport.Transport{} // do not wait for it again
 	}
 	if r.Err == nil && r.Flavour != "" {
 		all.Go(func() {
@@ -190,7 +192,7 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 			r.readStart(ctx, own, before, now())
 		})
 	}
-	r.Manager = h.manager(ctx, way, n, func() *host.Service { return r.Service })
+	r.Manager = h.manager(ctx, way, n, func() *operations.Service { return r.Service })
 	all.Wait()
 	r.At = now()
 	return r
@@ -207,7 +209,7 @@ func (r *Reading) readStart(ctx context.Context, own preflight.Host, before *Rea
 		return
 	}
 	var probe safe.Group
-	probe.Go(func() { r.NoLock = host.CanLock(ctx, own.Transport, own.Name, own.Facts) })
+	probe.Go(func() { r.NoLock = operations.CanLock(ctx, own.Transport, own.Name, own.Facts) })
 	probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
 	probe.Go(func() { r.CanSetMethod = own.CanSetMethod(ctx, r.State, r.Service) })
 	r.Start = own.Read(ctx, r.State)
@@ -242,7 +244,7 @@ func (h *Hosts) InspectAll(ctx context.Context, nodes []*model.Node, now func() 
 // only the logs are unreadable, that is returned with the error.
 func (h *Hosts) Log(ctx context.Context, n *model.Node) (*splitbrain.Log, error) {
 	var evidence *errorlog.Host
-	told, err := h.readLog(ctx, n, func(ctx context.Context, w host.Transport, name string, f host.Facts) (told *host.History, err error) {
+	told, err := h.readLog(ctx, n, func(ctx context.Context, w transport.Transport, name string, f host.Facts) (told *host.History, err error) {
 		told, evidence, err = host.ReadEvidence(ctx, w, name, f, n.Absent())
 		return told, err
 	})
@@ -263,7 +265,7 @@ func (h *Hosts) LogTail(ctx context.Context, n *model.Node) (*host.History, erro
 }
 
 // readLog calls log, first detecting the flavour if the node never answered.
-func (h *Hosts) readLog(ctx context.Context, n *model.Node, log func(context.Context, host.Transport, string, host.Facts) (*host.History, error)) (*host.History, error) {
+func (h *Hosts) readLog(ctx context.Context, n *model.Node, log func(context.Context, transport.Transport, string, host.Facts) (*host.History, error)) (*host.History, error) {
 	name, facts := h.Of(n)
 	if facts.Flavour == "" {
 		switch installed, err := host.Installed(ctx, h.Transport, name); {
@@ -291,7 +293,7 @@ var retryLine = regexp.MustCompile(`Failed to establish connection|reconnecting 
 
 // readBehindRetries puts the last lines that matter in place of a flood of retries. A server that waits for its group
 // fills the end of its log with them within a minute.
-func readBehindRetries(ctx context.Context, way host.Transport, name string, facts host.Facts, log *host.Log) {
+func readBehindRetries(ctx context.Context, way transport.Transport, name string, facts host.Facts, log *host.Log) {
 	count, others := len(log.Lines), slices.DeleteFunc(slices.Clone(log.Lines), retryLine.MatchString)
 	if 2*len(others) >= count || !retryLine.MatchString(log.Lines[count-1]) {
 		return

@@ -5,6 +5,8 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -13,8 +15,8 @@ import (
 func (h *Hosts) ManagerOf(ctx context.Context, n *model.Node) *model.Manager {
 	name, facts := h.Of(n)
 	way := h.Transport.Bundled()
-	return h.manager(ctx, way, n, func() *host.Service {
-		service, _ := host.Detect(ctx, way, name, cmp.Or(facts.Flavour, model.FlavourMariaDB), h.Custom)
+	return h.manager(ctx, way, n, func() *operations.Service {
+		service, _ := operations.Detect(ctx, way, name, cmp.Or(facts.Flavour, model.FlavourMariaDB), h.Custom)
 		return service
 	})
 }
@@ -55,7 +57,7 @@ func nextStart(m *model.Manager, files, passed host.Part[string]) *model.NextSta
 
 // manager asks, in this order: the configuration or Kubernetes, Pacemaker on the host, the server's settings, and what
 // starts servers on the host.
-func (h *Hosts) manager(ctx context.Context, way host.Transport, n *model.Node, service func() *host.Service) *model.Manager {
+func (h *Hosts) manager(ctx context.Context, way transport.Transport, n *model.Node, service func() *operations.Service) *model.Manager {
 	var told *model.Manager
 	if h.Manager != nil {
 		told = h.Manager(ctx, n)
@@ -74,7 +76,7 @@ func (h *Hosts) manager(ctx context.Context, way host.Transport, n *model.Node, 
 		return &earlier
 	}
 	revealed := galera.RevealedManager(n)
-	if revealed != nil && revealed.Kind == model.ManagerBitnami && host.ContainerService(way, name, nil) != nil {
+	if revealed != nil && revealed.Kind == model.ManagerBitnami && operations.ContainerService(way, name, nil) != nil {
 		revealed = nil // its image, under docker or podman
 	}
 	if m := cmp.Or(found, told, revealed); m != nil || !way.Known() {
@@ -83,7 +85,7 @@ func (h *Hosts) manager(ctx context.Context, way host.Transport, n *model.Node, 
 	if way.InContainer() {
 		return &model.Manager{Kind: model.ManagerContainer, Evidence: "commands run in its container", Resource: name}
 	}
-	if s := service(); s != nil && s.Init == host.Systemd && cmp.Or(facts.Unit, s.Unit) != "" {
+	if s := service(); s != nil && s.Init == operations.Systemd && cmp.Or(facts.Unit, s.Unit) != "" {
 		unit := cmp.Or(facts.Unit, s.Unit)
 		return &model.Manager{Kind: model.ManagerSystemd, Evidence: "its host has the unit " + unit, Resource: unit}
 	}

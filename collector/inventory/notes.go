@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -18,7 +19,7 @@ const noteTimeout = 4 * time.Second
 
 // LeaveNotes appends a note on the host of each node. It fails only if none has taken it.
 func (h *Hosts) LeaveNotes(ctx context.Context, nodes []*model.Node, note func(*model.Node) hostnotes.Note) error {
-	if h == nil || !h.Transport.TakesNotes() || len(nodes) == 0 {
+	if h == nil || !host.TakesNotes(h.Transport) || len(nodes) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
@@ -32,7 +33,7 @@ func (h *Hosts) LeaveNotes(ctx context.Context, nodes []*model.Node, note func(*
 				installed, _ := host.Installed(ctx, h.Transport, name)
 				facts.Flavour = installed.Flavour
 			}
-			failures[i] = host.LeaveNote(ctx, h.Transport, name, facts, note(n))
+			failures[i] = operations.LeaveNote(ctx, h.Transport, name, facts, note(n))
 		})
 	}
 	all.Wait()
@@ -44,7 +45,7 @@ func (h *Hosts) LeaveNotes(ctx context.Context, nodes []*model.Node, note func(*
 
 // Notes returns those on the hosts of the nodes, as far as they can be read.
 func (h *Hosts) Notes(ctx context.Context, nodes []*model.Node) []hostnotes.Note {
-	if !h.Transport.TakesNotes() {
+	if !host.TakesNotes(h.Transport) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, noteTimeout)

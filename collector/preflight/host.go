@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/preflight/trial"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -17,7 +18,7 @@ import (
 
 // Host is the host of the node that is to be started.
 type Host struct {
-	Transport host.Transport
+	Transport transport.Transport
 	Name      string
 	Facts     host.Facts
 	Release   model.Release // of the installed server

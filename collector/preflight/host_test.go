@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -25,7 +26,7 @@ func TestTheOptionFilesAreJudgedWhereTheServerMayNotBeAsked(t *testing.T) {
 			return 0, err
 		}
 		h := Host{
-			Transport: host.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Through: through},
+			Transport: transport.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Through: through},
 			Name:      "db1", Facts: host.Facts{Flavour: model.FlavourMariaDB},
 		}
 		f := h.Read(t.Context(), &host.State{})

@@ -4,21 +4,23 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/host/sudoers"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // CanSetMethod reports whether a stopped server can be given an SST method through MYSQLD_OPTS, and sudo allows that.
-func (h *Host) CanSetMethod(ctx context.Context, state *host.State, service *host.Service) bool {
+func (h *Host) CanSetMethod(ctx context.Context, state *host.State, service *operations.Service) bool {
 	if h.Facts.Flavour != model.FlavourMariaDB || state.Server.Value.Running {
 		return false
 	}
-	if service == nil || service.Init != host.Systemd || len(service.Custom[host.Start]) > 0 {
+	if service == nil || service.Init != operations.Systemd || len(service.Custom[operations.Start]) > 0 {
 		return false
 	}
 	if unit := &state.Unit.Value; unit.Name == "" || unit.Script != "" || len(unit.Arguments) > 0 {
 		return false
 	}
-	_, err := h.Transport.Run(ctx, h.Name, host.Command{Argv: sudoers.TryMethod, OnlyReads: true})
+	_, err := h.Transport.Run(ctx, h.Name, transport.Command{Argv: sudoers.TryMethod, OnlyReads: true})
 	return err == nil
 }

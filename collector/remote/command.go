@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/member"
@@ -41,7 +42,7 @@ func (t testimony) validity() time.Duration {
 // command is a host_command, which the person has written for these members. So a host is refused only if another
 // one lists its name for a machine that it is not. With NAT, its addresses alone would say nothing.
 type command struct {
-	open             host.Transport
+	open             transport.Transport
 	facts            host.Facts
 	named, witnesses []string
 	verdicts         sync.Map // of *verdict, by name
@@ -56,7 +57,7 @@ type verdict struct {
 
 // Checked returns a way that runs nothing on another machine than the member. named are the ssh names that the person
 // has given members, and witnesses the hosts that are asked about the others. A container is the one that is named.
-func Checked(way host.Transport, facts host.Facts, named, witnesses []string) host.Transport {
+func Checked(way transport.Transport, facts host.Facts, named, witnesses []string) transport.Transport {
 	way = way.Remembering()
 	if way.PerHost() && !way.InContainer() && way.Through == nil {
 		way.Admit = (&command{open: way, facts: facts, named: named, witnesses: witnesses}).admit
@@ -87,7 +88,7 @@ func (c *command) admit(ctx context.Context, name string) (string, error) {
 		v.at = time.Now()
 	}
 	if changes && v.basis == tooSlow {
-		return name, &host.Error{Host: name, Kind: host.BadName, Text: "no other host has confirmed in time that " + name +
+		return name, &transport.Error{Host: name, Kind: transport.BadName, Text: "no other host has confirmed in time that " + name +
 			" leads to this member; try again, or name its host under host_names in config.toml"}
 	}
 	return name, v.err
@@ -146,11 +147,11 @@ func (c *command) listing(
 }
 
 func testimonyOf(err error) testimony {
-	failed, _ := errors.AsType[*host.Error](err)
+	failed, _ := errors.AsType[*transport.Error](err)
 	switch {
-	case errors.Is(err, context.DeadlineExceeded), failed != nil && failed.Kind == host.TimeOut:
+	case errors.Is(err, context.DeadlineExceeded), failed != nil && failed.Kind == transport.TimeOut:
 		return tooSlow
-	case host.IsUnreachable(err):
+	case transport.IsUnreachable(err):
 		return allDown
 	}
 	return heard

@@ -10,13 +10,13 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // Containers finds the servers of containers that are known by name only. Their nodes' addresses are NAME:PORT.
 type Containers struct {
-	way   host.Transport
+	way   transport.Transport
 	nodes []string
 
 	mutex     sync.Mutex
@@ -24,7 +24,7 @@ type Containers struct {
 }
 
 // NewContainers takes the way into them, and their nodes' addresses.
-func NewContainers(way host.Transport, nodes []string) *Containers {
+func NewContainers(way transport.Transport, nodes []string) *Containers {
 	return &Containers{way: way, nodes: nodes, announced: map[string]string{}}
 }
 
@@ -34,8 +34,8 @@ func (l *Containers) Has(address string) bool { return slices.Contains(l.nodes, 
 // Dial asks the runtime each time: a container may have a new address at each start, and another its old one.
 func (l *Containers) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	name, port, _ := net.SplitHostPort(address)
-	c, err := host.InspectContainer(ctx, l.way, name)
-	if e, ok := errors.AsType[*host.Error](err); ok && e.Kind == host.Unreachable {
+	c, err := transport.InspectContainer(ctx, l.way, name)
+	if e, ok := errors.AsType[*transport.Error](err); ok && e.Kind == transport.Unreachable {
 		return nil, &containerError{reason: e.Text}
 	}
 	if err != nil {

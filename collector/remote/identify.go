@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -25,13 +26,13 @@ const mostPeers = 32
 
 // machine runs commands on one host.
 type machine struct {
-	way  host.Transport
+	way  transport.Transport
 	name string
 }
 
 // words returns the output of a command that needs no sudo, whatever its exit code.
 func (m machine) words(ctx context.Context, argv ...string) []string {
-	out, _ := m.way.Run(ctx, m.name, host.Command{Argv: argv, OnlyReads: true, AnyUser: true})
+	out, _ := m.way.Run(ctx, m.name, transport.Command{Argv: argv, OnlyReads: true, AnyUser: true})
 	if out == nil {
 		return nil
 	}
@@ -39,10 +40,10 @@ func (m machine) words(ctx context.Context, argv ...string) []string {
 }
 
 // Identify asks a host about its node.
-func Identify(ctx context.Context, way host.Transport, name string, facts host.Facts) (*member.Identity, error) {
+func Identify(ctx context.Context, way transport.Transport, name string, facts host.Facts) (*member.Identity, error) {
 	m := machine{way.Bundled(), name}
 	version, err := host.Installed(ctx, m.way, name)
-	if failed, ok := errors.AsType[*host.Error](err); ok && failed.Kind == host.Missing && failed.Code == "" {
+	if failed, ok := errors.AsType[*transport.Error](err); ok && failed.Kind == transport.Missing && failed.Code == "" {
 		return &member.Identity{Arbitrator: m.hasArbitrator(ctx)}, nil
 	}
 	if err != nil {
@@ -73,7 +74,7 @@ func Identify(ctx context.Context, way host.Transport, name string, facts host.F
 
 // Configured is the part of Identify that the option files alone tell. It is much quicker: it asks no name server, and
 // does not start the server to learn its flavour. MySQL's reader of options refuses the arguments of MariaDB's.
-func Configured(ctx context.Context, way host.Transport, name string, facts host.Facts) (*member.Identity, error) {
+func Configured(ctx context.Context, way transport.Transport, name string, facts host.Facts) (*member.Identity, error) {
 	var files host.Part[host.FileOptions]
 	for _, facts.Flavour = range []model.Flavour{model.FlavourMariaDB, model.FlavourMySQL} {
 		if files = host.ReadFileOptions(ctx, way, name, facts); files.Known() {
@@ -93,8 +94,8 @@ func fromOptions(flavour model.Flavour, options map[string]string) *member.Ident
 
 // glance reads the name and the addresses of a host. It fails only if the host cannot be reached.
 func (m machine) glance(ctx context.Context) (*member.Identity, error) {
-	out, err := m.way.Run(ctx, m.name, host.Command{Argv: []string{"uname", "-n"}, OnlyReads: true, AnyUser: true})
-	if host.IsUnreachable(err) || ctx.Err() != nil {
+	out, err := m.way.Run(ctx, m.name, transport.Command{Argv: []string{"uname", "-n"}, OnlyReads: true, AnyUser: true})
+	if transport.IsUnreachable(err) || ctx.Err() != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
 	id := &member.Identity{Addresses: host.ReadNetwork(ctx, m.way, m.name).Value.Addresses}
@@ -111,21 +112,21 @@ func (m machine) check(ctx context.Context, glanced *member.Identity, listed *me
 	}
 	id, err := Identify(ctx, m.way, m.name, facts)
 	switch {
-	case host.IsUnreachable(err), ctx.Err() != nil:
+	case transport.IsUnreachable(err), ctx.Err() != nil:
 		return cmp.Or(ctx.Err(), err)
 	case err == nil && id.Is(listed):
 		return nil
 	}
 	const text = "the name %s leads to the machine %s, which has not shown an address of the member %s; " +
 		"give the member's ssh name under host_names in config.toml"
-	return &host.Error{
-		Host: listed.Host, Kind: host.Unreachable, Code: access.CodeOtherMachine,
+	return &transport.Error{
+		Host: listed.Host, Kind: transport.Unreachable, Code: access.CodeOtherMachine,
 		Text: fmt.Sprintf(text, m.name, glanced.Hostname, listed.Host),
 	}
 }
 
 func leadsElsewhere(err error) bool {
-	e, ok := errors.AsType[*host.Error](err)
+	e, ok := errors.AsType[*transport.Error](err)
 	return ok && e.Code == access.CodeOtherMachine
 }
 
@@ -182,7 +183,7 @@ func isOwn(listed, announced *member.Member, network *host.Network) bool {
 
 func isLoopback(name string) bool { return net.ParseIP(name).IsLoopback() }
 
-func isName(name string) bool { return host.CheckName(name) == "" }
+func isName(name string) bool { return transport.CheckName(name) == "" }
 
 // namesOf returns a name or address with the others that the host has for it. This machine may resolve none of them.
 func (m machine) namesOf(ctx context.Context, name string) []string {

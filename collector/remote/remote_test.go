@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/member"
@@ -59,7 +60,7 @@ type site struct {
 	stopped []string // addresses
 }
 
-func (s *site) way() host.Transport {
+func (s *site) way() transport.Transport {
 	run := func(_ context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 		b, reached := s.leads[name]
 		if !reached {
@@ -79,19 +80,19 @@ func (s *site) way() host.Transport {
 		_, err := io.WriteString(stdout, out)
 		return 0, err
 	}
-	return host.Transport{Prefix: sshPrefix, Through: run}
+	return transport.Transport{Prefix: sshPrefix, Through: run}
 }
 
 func codeOf(err error) string {
-	if e, ok := errors.AsType[*host.Error](err); ok {
+	if e, ok := errors.AsType[*transport.Error](err); ok {
 		return string(e.Kind) + " " + e.Code
 	}
 	return fmt.Sprint(err)
 }
 
 var (
-	refused    = codeOf(&host.Error{Kind: host.Unreachable, Code: access.CodeOtherMachine})
-	notReached = codeOf(&host.Error{Kind: host.Unreachable})
+	refused    = codeOf(&transport.Error{Kind: transport.Unreachable, Code: access.CodeOtherMachine})
+	notReached = codeOf(&transport.Error{Kind: transport.Unreachable})
 	passed     = codeOf(nil)
 )
 
@@ -112,7 +113,7 @@ func TestAHostCommandRunsNothingOnAnotherMachine(t *testing.T) {
 		s := &site{leads: c.leads}
 		way := s.way()
 		way.Admit = (&command{open: s.way(), named: c.named, witnesses: []string{"db1.shop", "db2.shop"}}).admit
-		_, err := way.Run(t.Context(), "db2.shop", host.Command{Argv: []string{"stop"}})
+		_, err := way.Run(t.Context(), "db2.shop", transport.Command{Argv: []string{"stop"}})
 		if got := codeOf(err); got != c.want || (len(s.stopped) == 1) != (c.want == passed) {
 			t.Errorf("%s: %v; stopped %q", name, err, s.stopped)
 		}
@@ -121,7 +122,7 @@ func TestAHostCommandRunsNothingOnAnotherMachine(t *testing.T) {
 
 func TestASlowWitnessAllowsReadingButNoChange(t *testing.T) {
 	for delay, want := range map[time.Duration]string{
-		5 * time.Second: refused, time.Hour: codeOf(&host.Error{Kind: host.BadName}),
+		5 * time.Second: refused, time.Hour: codeOf(&transport.Error{Kind: transport.BadName}),
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &site{leads: map[string]box{"db1.shop": db1, "db2.shop": namesake}}
@@ -135,10 +136,10 @@ func TestASlowWitnessAllowsReadingButNoChange(t *testing.T) {
 				return way.Through(ctx, name, argv, stdout, stderr)
 			}
 			way.Admit = (&command{open: slow, witnesses: []string{"db1.shop", "db2.shop"}}).admit
-			if _, err := way.Run(t.Context(), "db2.shop", host.Command{Argv: []string{"uname"}, OnlyReads: true}); err != nil {
+			if _, err := way.Run(t.Context(), "db2.shop", transport.Command{Argv: []string{"uname"}, OnlyReads: true}); err != nil {
 				t.Error(err)
 			}
-			if _, err := way.Run(t.Context(), "db2.shop", host.Command{Argv: []string{"stop"}}); codeOf(err) != want {
+			if _, err := way.Run(t.Context(), "db2.shop", transport.Command{Argv: []string{"stop"}}); codeOf(err) != want {
 				t.Errorf("after %s: %v; stopped %q", delay, err, s.stopped)
 			}
 		})
@@ -207,7 +208,7 @@ func TestConfiguredReadsOnlyTheOptionFilesOfEitherFlavour(t *testing.T) {
 			_, err := io.WriteString(stdout, shop+"--port=3307\n")
 			return 0, err
 		}
-		id, err := Configured(t.Context(), host.Transport{Prefix: sshPrefix, Through: run}, "db1", host.Facts{})
+		id, err := Configured(t.Context(), transport.Transport{Prefix: sshPrefix, Through: run}, "db1", host.Facts{})
 		if err != nil || !id.Galera || id.Own.SQLPort != 3307 || id.Flavour != flavour {
 			t.Errorf("%s: %+v, %v", flavour, id, err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/member"
@@ -62,7 +63,7 @@ func (m machine) clientAccount(ctx context.Context, flavour model.Flavour) func(
 	}
 	read := func(files ...string) map[string]string {
 		options, argv := map[string]string{"--user": "root"}, slices.Concat([]string{"my_print_defaults"}, files, groups)
-		if out, err := m.way.Run(ctx, m.name, host.Command{Argv: argv, OnlyReads: true, AnyUser: true}); err == nil {
+		if out, err := m.way.Run(ctx, m.name, transport.Command{Argv: argv, OnlyReads: true, AnyUser: true}); err == nil {
 			for line := range strings.SplitSeq(string(out.Stdout), "\n") {
 				option, value, _ := strings.Cut(line, "=")
 				options[option] = value
@@ -121,11 +122,11 @@ func (s *SSH) dial(ctx context.Context, name string) (net.Conn, error) {
 	}
 	// A server that is down is tried every second. This costs its host no session, and no line in the log of sudo.
 	listed := []string{"grep", "-qF", "-e", path.Base(found.Socket), "/proc/net/unix"}
-	_, err = s.Way.Run(ctx, name, host.Command{Argv: listed, OnlyReads: true, AnyUser: true})
-	if failed, ok := errors.AsType[*host.Error](err); ok && failed.Exit == 1 {
+	_, err = s.Way.Run(ctx, name, transport.Command{Argv: listed, OnlyReads: true, AnyUser: true})
+	if failed, ok := errors.AsType[*transport.Error](err); ok && failed.Exit == 1 {
 		return nil, &dialError{model.FailRefused, "its socket is closed: server down, starting or receiving a state transfer"}
 	}
-	if host.IsUnreachable(err) {
+	if transport.IsUnreachable(err) {
 		return nil, err
 	}
 	return s.Way.DialOn(ctx, name, "unix", found.Socket)
@@ -143,13 +144,13 @@ func (e *dialError) FailureKind() model.FailureKind { return e.kind }
 
 // asDialError keeps a failure of ssh or sudo from passing for one of the server.
 func asDialError(name string, err error) error {
-	failed, ok := errors.AsType[*host.Error](err)
+	failed, ok := errors.AsType[*transport.Error](err)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return &dialError{model.FailTimeout, "ssh to " + name + " gets no answer in time"}
 	case !ok:
 		return err
-	case failed.Code == access.CodeSilent || failed.Kind == host.TimeOut:
+	case failed.Code == access.CodeSilent || failed.Kind == transport.TimeOut:
 		return &dialError{model.FailTimeout, "ssh to " + name + " gets no answer: " + cmp.Or(failed.Text, "timed out")}
 	}
 	return &dialError{model.FailSSH, "ssh to " + name + ": " + failed.Text}

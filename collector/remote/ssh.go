@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -23,10 +24,10 @@ import (
 // SSH reaches hosts, and the sockets of their servers, with the person's own ssh.
 type SSH struct {
 	// Way runs commands only on a host that the person has named, or that has shown that it is the member.
-	Way host.Transport
+	Way transport.Transport
 
-	open   host.Transport // on any
-	asUser host.Transport // likewise, without sudo
+	open   transport.Transport // on any
+	asUser transport.Transport // likewise, without sudo
 	facts  host.Facts
 	named  []string // by the person
 
@@ -45,8 +46,8 @@ const peerPatience = 2 * time.Second
 // the ssh names that it gives them.
 func NewSSH(logins *tunnel.Logins, facts host.Facts, named []string) *SSH {
 	s := &SSH{facts: facts, named: named, members: map[string]*placed{}, servers: map[string]*server{}}
-	s.open = host.Transport{Prefix: append(slices.Clip(sshPrefix), "sudo", "-n"), Logins: logins}
-	s.asUser = host.Transport{Prefix: sshPrefix, Logins: logins.AsUser()}
+	s.open = transport.Transport{Prefix: append(slices.Clip(sshPrefix), "sudo", "-n"), Logins: logins}
+	s.asUser = transport.Transport{Prefix: sshPrefix, Logins: logins.AsUser()}
 	s.Way = s.open.Remembering() // its shells are its own, so that none is on another machine
 	s.Way.Admit = s.admit
 	return s
@@ -184,10 +185,10 @@ func (s *SSH) Entered() []string {
 }
 
 // Unchecked returns the way to hosts that are no members, such as a balancer's.
-func (s *SSH) Unchecked() host.Transport { return s.open }
+func (s *SSH) Unchecked() transport.Transport { return s.open }
 
 // NoRoot returns why a way has no shell as root on a member's host, or nil. Only --ssh can have one.
-func NoRoot(ctx context.Context, way host.Transport, name string) (err error) {
+func NoRoot(ctx context.Context, way transport.Transport, name string) (err error) {
 	if way.Logins == nil {
 		return errors.New("it is not reached by --ssh")
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/dialect"
@@ -51,7 +52,7 @@ func Next(ctx context.Context, hosts *inventory.Hosts, n *model.Node) File {
 
 func (f File) run(ctx context.Context, onlyReads bool, argv ...string) (string, error) {
 	name, facts := f.hosts.Of(f.node)
-	command := host.Command{Argv: argv, As: cmp.Or(facts.User, "mysql"), OnlyReads: onlyReads}
+	command := transport.Command{Argv: argv, As: cmp.Or(facts.User, "mysql"), OnlyReads: onlyReads}
 	out, err := f.hosts.Transport.Run(ctx, name, command)
 	if err != nil {
 		return "", err
@@ -68,7 +69,7 @@ func (f File) Exists(ctx context.Context) (bool, error) {
 		return false, errors.New("its datadir has not been read")
 	}
 	hostName, _ := f.hosts.Of(f.node)
-	list := host.Command{Argv: []string{"ls", "-1A", path.Clean(dir)}, OnlyReads: true}
+	list := transport.Command{Argv: []string{"ls", "-1A", path.Clean(dir)}, OnlyReads: true}
 	out, err := f.hosts.Transport.Run(ctx, hostName, list)
 	switch {
 	case err != nil:

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	onhost "github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -39,14 +41,14 @@ func (w simulatedWorld) crash(nodes ...int) {
 }
 
 func (w simulatedWorld) stop(node int) {
-	if err := w.operate(w.name(node), onhost.Stop); err != nil {
+	if err := w.operate(w.name(node), operations.Stop); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
 func (w simulatedWorld) start(node int) error {
 	defer w.after(20 * time.Second)
-	return w.operate(w.name(node), onhost.Start)
+	return w.operate(w.name(node), operations.Start)
 }
 
 func (w simulatedWorld) launch(node int) {
@@ -54,7 +56,9 @@ func (w simulatedWorld) launch(node int) {
 	w.after(5 * time.Second)
 }
 
-func (w simulatedWorld) bootstrap(node int) error { return w.operate(w.name(node), onhost.Bootstrap) }
+func (w simulatedWorld) bootstrap(node int) error {
+	return w.operate(w.name(node), operations.Bootstrap)
+}
 
 func (w simulatedWorld) file(node int) string {
 	return w.engine.Node(w.name(node)).Disk.DataPath(group.GrastateFile)
@@ -116,7 +120,7 @@ func (w realWorld) look(node int) *onhost.State {
 	n := w.Node(node + 1)
 	address, _, _ := strings.Cut(n.Address, ":")
 	for {
-		s, err := onhost.Inspect(w.t.Context(), onhost.Transport{Prefix: []string{}}, address, onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile})
+		s, err := onhost.Inspect(w.t.Context(), transport.Transport{Prefix: []string{}}, address, onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile})
 		w.must(err)
 		// A server that another test is starting cannot be identified for a moment.
 		if s.Server.Known() {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	onhost "github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/demo/shell"
@@ -20,8 +22,8 @@ type site struct{ *cluster }
 
 func newSite(t *testing.T, o Options) *site { return &site{start(t, o)} }
 
-func (s *site) way() onhost.Transport {
-	return onhost.Transport{Prefix: []string{"ssh", "{host}"}, Through: s.RunOnHost}
+func (s *site) way() transport.Transport {
+	return transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: s.RunOnHost}
 }
 
 func (s *site) facts() onhost.Facts { return onhost.Facts{Flavour: s.engine.Profile.Flavour} }
@@ -72,9 +74,11 @@ func (s *site) run(node string, argv ...string) string {
 }
 
 func (s *site) tryRun(node string, argv ...string) (string, error) {
-	var out *onhost.Output
+	var out *transport.Output
 	var err error
-	s.withClock(func() { out, err = s.way().Run(s.t.Context(), node, onhost.Command{Argv: argv, Timeout: time.Minute}) })
+	s.withClock(func() {
+		out, err = s.way().Run(s.t.Context(), node, transport.Command{Argv: argv, Timeout: time.Minute})
+	})
 	if out == nil {
 		return "", err
 	}
@@ -82,11 +86,11 @@ func (s *site) tryRun(node string, argv ...string) (string, error) {
 }
 
 // operate runs a service operation.
-func (s *site) operate(node string, op onhost.Operation) error {
+func (s *site) operate(node string, op operations.Operation) error {
 	var err error
 	s.withClock(func() {
-		var service *onhost.Service
-		if service, err = onhost.Detect(s.t.Context(), s.way(), node, s.engine.Profile.Flavour, nil); err == nil {
+		var service *operations.Service
+		if service, err = operations.Detect(s.t.Context(), s.way(), node, s.engine.Profile.Flavour, nil); err == nil {
 			_, err = service.Do(s.t.Context(), s.way(), node, op, s.facts(), nil)
 		}
 	})
@@ -97,7 +101,7 @@ func (s *site) recovered(node string) onhost.Position {
 	s.t.Helper()
 	var p onhost.Position
 	var err error
-	s.withClock(func() { p, err = onhost.Recover(s.t.Context(), s.way(), node, s.facts(), nil) })
+	s.withClock(func() { p, err = operations.Recover(s.t.Context(), s.way(), node, s.facts(), nil) })
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -164,15 +168,15 @@ func TestAFullCrashIsRecoveredByHand(t *testing.T) {
 			if len(positions) != 3 || positions[best] != "db2" {
 				t.Fatalf("%v", positions)
 			}
-			if err := s.operate("db2", onhost.Bootstrap); err == nil {
+			if err := s.operate("db2", operations.Bootstrap); err == nil {
 				t.Error("a node that is not safe to bootstrap was bootstrapped")
 			}
 			s.logHas("db2", "It may not be safe to bootstrap")
 			s.run("db2", "sed", "-i", setSafe, s.look("db2").DataDir.Value.Path+"/grastate.dat")
 			for _, n := range []string{"db2", "db1", "db3"} {
-				op := onhost.Start
+				op := operations.Start
 				if n == "db2" {
-					op = onhost.Bootstrap
+					op = operations.Bootstrap
 				}
 				if err := s.operate(n, op); err != nil {
 					t.Fatal(err)
@@ -208,17 +212,17 @@ func TestAFullCrashStopsAllOfFiveServers(t *testing.T) {
 func TestBootstrappingTheWrongNodeLosesWrites(t *testing.T) {
 	s := newSite(t, Options{Seed: 43, Scenario: "full-crash"}).after(20 * time.Second)
 	s.run("db3", "sed", "-i", setSafe, "/var/lib/mysql-db3/grastate.dat")
-	if err := s.operate("db3", onhost.Bootstrap); err != nil {
+	if err := s.operate("db3", operations.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
 	// The most advanced node cannot join until the group has passed its seqno.
-	if err := s.operate("db2", onhost.Start); err == nil {
+	if err := s.operate("db2", operations.Start); err == nil {
 		t.Error("a node that is ahead of the group joined")
 	}
 	s.logHas("db2", "Reversing history")
 	// Afterwards it can, with rows that nobody else has.
 	s.after(time.Minute)
-	if err := s.operate("db2", onhost.Start); err != nil {
+	if err := s.operate("db2", operations.Start); err != nil {
 		t.Fatal(err)
 	}
 	s.after(10 * time.Second)
@@ -232,7 +236,7 @@ func TestAKilledServerIsStartedAgainUnlessItWasToldToStop(t *testing.T) {
 		t.Error("it still runs")
 	}
 	s.after(time.Minute).wantHealthy()
-	if err := s.operate("db2", onhost.Kill); err != nil {
+	if err := s.operate("db2", operations.Kill); err != nil {
 		t.Fatal(err)
 	}
 	if s.after(time.Minute).look("db2").Server.Value.Running {
@@ -251,7 +255,7 @@ func TestALastViewThatComesBackWholeRecoversByItself(t *testing.T) {
 			t.Errorf("%s: %q %v", n, out, err)
 		}
 	}
-	if err := s.operate("db3", onhost.Start); err != nil {
+	if err := s.operate("db3", operations.Start); err != nil {
 		t.Fatal(err)
 	}
 	s.after(30 * time.Second).wantHealthy()
@@ -261,7 +265,7 @@ func TestALastViewThatComesBackWholeRecoversByItself(t *testing.T) {
 func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 	s := newSite(t, Options{Seed: 45}).after(time.Second)
 	for _, n := range []string{"db1", "db2", "db3"} {
-		if err := s.operate(n, onhost.Stop); err != nil {
+		if err := s.operate(n, operations.Stop); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -271,7 +275,7 @@ func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 			t.Errorf("%s: %+v", n, g)
 		}
 	}
-	if err := s.operate("db3", onhost.Start); err == nil {
+	if err := s.operate("db3", operations.Start); err == nil {
 		t.Error("it started without a peer")
 	}
 	s.logHas("db3", "failed to reach primary view")
@@ -279,13 +283,13 @@ func TestAServerWithoutAPeerAndWithoutASavedViewGivesUp(t *testing.T) {
 	if g := s.look("db3").Grastate.Value; g.Seqno != -1 || !g.SafeToBootstrap || !s.recovered("db3").Exact() {
 		t.Errorf("%+v", g)
 	}
-	for n, op := range map[string]onhost.Operation{"db3": onhost.Bootstrap} {
+	for n, op := range map[string]operations.Operation{"db3": operations.Bootstrap} {
 		if err := s.operate(n, op); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, n := range []string{"db1", "db2"} {
-		if err := s.operate(n, onhost.Start); err != nil {
+		if err := s.operate(n, operations.Start); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -311,7 +315,7 @@ func TestABootstrapWithoutGrastateBeginsAnotherHistory(t *testing.T) {
 	s := newSite(t, Options{Seed: 47, Scenario: "full-crash"}).after(20 * time.Second)
 	before := s.recovered("db2").UUID
 	s.run("db2", "rm", "-f", "/var/lib/mysql-db2/grastate.dat")
-	if err := s.operate("db2", onhost.Bootstrap); err != nil {
+	if err := s.operate("db2", operations.Bootstrap); err != nil {
 		t.Fatal(err)
 	}
 	s.mu.Lock()
@@ -320,7 +324,7 @@ func TestABootstrapWithoutGrastateBeginsAnotherHistory(t *testing.T) {
 	if now == before {
 		t.Error("the history goes on")
 	}
-	if err := s.operate("db1", onhost.Start); err != nil {
+	if err := s.operate("db1", operations.Start); err != nil {
 		t.Fatal(err)
 	}
 	s.logHas("db1", "SST received")
@@ -328,14 +332,14 @@ func TestABootstrapWithoutGrastateBeginsAnotherHistory(t *testing.T) {
 
 func TestASplitBrainHealsByAFullCopyOnly(t *testing.T) {
 	restart := func(s *site, wipe bool) {
-		if err := s.operate("db3", onhost.Stop); err != nil {
+		if err := s.operate("db3", operations.Stop); err != nil {
 			t.Fatal(err)
 		}
 		s.after(30 * time.Second) // the other side gets ahead
 		if wipe {
 			s.run("db3", "rm", "/var/lib/mysql-db3/grastate.dat")
 		}
-		if err := s.operate("db3", onhost.Start); err != nil {
+		if err := s.operate("db3", operations.Start); err != nil {
 			t.Fatal(err)
 		}
 		s.after(30 * time.Second).wantHealthy()
@@ -364,7 +368,7 @@ func TestASplitBrainHealsByAFullCopyOnly(t *testing.T) {
 
 func TestACopyOfTheDataKeepsWhatTheFullCopyReplaces(t *testing.T) {
 	s := newSite(t, Options{Seed: 49, Scenario: "evicted"}).after(20 * time.Second)
-	if err := s.operate("db3", onhost.Stop); err != nil {
+	if err := s.operate("db3", operations.Stop); err != nil {
 		t.Fatal(err)
 	}
 	if g := s.look("db3").Grastate.Value; g.HasHistory() || g.Seqno != -1 {
@@ -379,7 +383,7 @@ func TestACopyOfTheDataKeepsWhatTheFullCopyReplaces(t *testing.T) {
 	if now := s.look("db3").Disk.Value.Free; before-now < group.DataSize {
 		t.Errorf("the copy took %d bytes", before-now)
 	}
-	if err := s.operate("db3", onhost.Start); err != nil {
+	if err := s.operate("db3", operations.Start); err != nil {
 		t.Fatal(err)
 	}
 	s.after(10 * time.Second).wantHealthy()
@@ -410,13 +414,13 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 			s.logHas("db3", "SST received")
 		},
 		"evicted": func(s *site) {
-			if err := s.operate("db3", onhost.Restart); err != nil {
+			if err := s.operate("db3", operations.Restart); err != nil {
 				t.Error(err)
 			}
 			s.logHas("db3", "SST received")
 		},
 		"stale-sst": func(s *site) {
-			if err := s.operate("db3", onhost.Start); err == nil {
+			if err := s.operate("db3", operations.Start); err == nil {
 				t.Error("it started over the leftovers")
 			}
 			if left := s.look("db3").Leftovers.Value; !slices.Contains(left, "sst_in_progress") {
@@ -438,7 +442,7 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 			if out, _ := s.tryRun("db3", "systemctl", "is-active", "mariadb"); out != "activating\n" {
 				t.Errorf("the joiner is %q", out)
 			}
-			if err := s.operate("db3", onhost.Stop); err != nil {
+			if err := s.operate("db3", operations.Stop); err != nil {
 				t.Error(err)
 			}
 			s.run("db3", "rm", "-f", "/var/lib/mysql-db3/sst_in_progress")
@@ -449,7 +453,7 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 				t.Error("its option file founds no cluster")
 			}
 			s.after(40 * time.Second)
-			if err := s.operate("db3", onhost.Stop); err != nil {
+			if err := s.operate("db3", operations.Stop); err != nil {
 				t.Error(err)
 			}
 			if why := s.look("db3").Bootstraps; why.Value != "" || !why.Known() {
@@ -464,7 +468,7 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 				s.t.Errorf("%+v", l)
 			}
 			for _, n := range []string{"db1", "db2", "db3"} {
-				if err := s.operate(n, onhost.Restart); err != nil {
+				if err := s.operate(n, operations.Restart); err != nil {
 					t.Error(err)
 				}
 				s.logHas(n, "Receiving IST")
@@ -487,7 +491,7 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 func (s *site) startNodes(nodes ...string) {
 	s.t.Helper()
 	for _, n := range nodes {
-		if err := s.operate(n, onhost.Start); err != nil {
+		if err := s.operate(n, operations.Start); err != nil {
 			s.t.Fatal(err)
 		}
 	}
@@ -496,14 +500,14 @@ func (s *site) startNodes(nodes ...string) {
 func TestAHostThatIsLostCannotBeReached(t *testing.T) {
 	s := newSite(t, Options{Seed: 51, Scenario: "full-crash-lost"}).after(20 * time.Second)
 	_, err := onhost.Inspect(t.Context(), s.way(), "db3", s.facts())
-	var e *onhost.Error
-	if !errors.As(err, &e) || e.Kind != onhost.Unreachable || e.Begun {
+	var e *transport.Error
+	if !errors.As(err, &e) || e.Kind != transport.Unreachable || e.Begun {
 		t.Errorf("%v", err)
 	}
-	if _, err := s.tryRun("db9", "true"); !errors.As(err, &e) || e.Kind != onhost.Unreachable {
+	if _, err := s.tryRun("db9", "true"); !errors.As(err, &e) || e.Kind != transport.Unreachable {
 		t.Errorf("%v", err)
 	}
-	if _, err := s.tryRun("db1", "reboot"); !errors.As(err, &e) || e.Kind != onhost.Missing {
+	if _, err := s.tryRun("db1", "reboot"); !errors.As(err, &e) || e.Kind != transport.Missing {
 		t.Errorf("%v", err)
 	}
 }
@@ -512,7 +516,7 @@ func TestAStartContinuesWhenItsCommandIsCancelled(t *testing.T) {
 	s := newSite(t, Options{Seed: 52, Scenario: "crashed-node"}).after(20 * time.Second)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := s.way().Run(ctx, "db2", onhost.Command{Argv: []string{"systemctl", "start", "mariadb"}}); !errors.Is(err, context.Canceled) {
+	if _, err := s.way().Run(ctx, "db2", transport.Command{Argv: []string{"systemctl", "start", "mariadb"}}); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
 	s.after(20 * time.Second).wantHealthy()
@@ -522,7 +526,7 @@ func TestAHostCommandEndsWithTheSimulation(t *testing.T) {
 	s := newSite(t, Options{Seed: 53, Scenario: "full-crash"}).after(20 * time.Second)
 	done := make(chan error)
 	go func() {
-		_, err := s.way().Run(t.Context(), "db1", onhost.Command{Argv: []string{"systemctl", "start", "mariadb"}})
+		_, err := s.way().Run(t.Context(), "db1", transport.Command{Argv: []string{"systemctl", "start", "mariadb"}})
 		done <- err
 	}()
 	s.after(time.Second)
@@ -591,7 +595,7 @@ func TestFilesAreChangedAsRecoveriesDoIt(t *testing.T) {
 
 func TestARestoredDataDirectoryHasItsOldPosition(t *testing.T) {
 	s := newSite(t, Options{Seed: 55}).after(time.Second)
-	if err := s.operate("db3", onhost.Stop); err != nil {
+	if err := s.operate("db3", operations.Stop); err != nil {
 		t.Fatal(err)
 	}
 	const dir = "/var/lib/mysql-db3"

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	hostcmd "github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/resources"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/model"
 )
@@ -16,7 +16,7 @@ func TestAHostReportsWhatAScenarioSets(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = c.Close() }()
-	reader, err := resources.Open(t.Context(), hostcmd.Transport{Prefix: []string{"ssh", "{host}"}, Through: c.RunOnHost}, "db2")
+	reader, err := resources.Open(t.Context(), transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: c.RunOnHost}, "db2")
 	if err != nil {
 		t.Fatal(err)
 	}

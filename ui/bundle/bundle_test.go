@@ -18,7 +18,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/errorlog"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
@@ -83,7 +83,7 @@ func source(t *testing.T) Source {
 	}
 	return Source{
 		Past: incident, Audit: &actions.Audit{Path: audit},
-		Hosts: &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
+		Hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
 	}
 }
 

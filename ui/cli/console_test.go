@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
@@ -24,7 +24,7 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 	path := statefile.In(statefile.Dir(), statefile.Audit)
 	s := consoleSetup{
 		state:   openState(config.OSEnv()),
-		cluster: "shop", production: true, hosts: inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
+		cluster: "shop", production: true, hosts: inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}
 	target := &config.Target{Cluster: "shop", Production: true, Seeds: []string{"db1"}}

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/collector/verify"
@@ -110,7 +110,7 @@ func listScenarios(std *streams) error {
 
 // demoHosts returns the simulated hosts. They start no real process.
 func demoHosts(sim *demo.Cluster) inventory.Hosts {
-	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+	way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
 	return inventory.Hosts{Transport: way, Name: sim.HostOf, Traces: new(model.Traces)}
 }
 

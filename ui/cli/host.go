@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -17,14 +19,14 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-var simulatedHosts host.Through // nil except in tests
+var simulatedHosts transport.Through // nil except in tests
 
 // wayOf returns how to run commands on the target's hosts.
-func wayOf(t *config.Target) host.Transport {
+func wayOf(t *config.Target) transport.Transport {
 	if t.Site != nil {
 		return t.Site.Way
 	}
-	way := host.Transport{
+	way := transport.Transport{
 		Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand(), Through: simulatedHosts,
 	}
 	var witnesses []string
@@ -39,10 +41,10 @@ func factsOf(t *config.Target) host.Facts {
 }
 
 // serviceCommands returns the configured commands that start and stop servers.
-func serviceCommands(t *config.Target) map[host.Operation][]string {
-	own := map[host.Operation][]string{}
+func serviceCommands(t *config.Target) map[operations.Operation][]string {
+	own := map[operations.Operation][]string{}
 	for operation, words := range t.Service {
-		own[host.Operation(operation)] = words
+		own[operations.Operation(operation)] = words
 	}
 	return own
 }
@@ -91,7 +93,7 @@ func printHostCommands(w io.Writer, t *config.Target) {
 	if !way.Known() {
 		return
 	}
-	service := host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Custom: serviceCommands(t)}
+	service := operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Custom: serviceCommands(t)}
 	addresses := t.Expected
 	if len(addresses) == 0 {
 		addresses = t.Seeds
@@ -99,17 +101,17 @@ func printHostCommands(w io.Writer, t *config.Target) {
 	_, _ = fmt.Fprintf(w, "%s: commands on hosts; those not set under service are shown for MariaDB with systemd, and differ for other servers:\n", t.Cluster)
 	for _, address := range addresses {
 		name := t.HostOf(address)
-		show := func(what string, way host.Transport, c host.Command) {
+		show := func(what string, way transport.Transport, c transport.Command) {
 			argv, err := way.Argv(name, c)
-			text := host.Line(argv)
+			text := transport.Line(argv)
 			if err != nil {
 				text = "error: " + err.Error()
 			}
 			_, _ = fmt.Fprintf(w, "%s:   %-9s on %s: %s\n", t.Cluster, what, name, model.Printable(text, 2000))
 		}
-		show("read", way, host.Command{Argv: []string{"cat", "/var/lib/mysql/grastate.dat"}})
-		for _, operation := range host.Operations {
-			steps, err := cmp.Or(host.ContainerService(way, name, service.Custom), &service).Steps(operation)
+		show("read", way, transport.Command{Argv: []string{"cat", "/var/lib/mysql/grastate.dat"}})
+		for _, operation := range operations.Operations {
+			steps, err := cmp.Or(operations.ContainerService(way, name, service.Custom), &service).Steps(operation)
 			if err != nil {
 				_, _ = fmt.Fprintf(w, "%s:   %-9s on %s: error: %v\n", t.Cluster, operation, name, err)
 			}

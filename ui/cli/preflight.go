@@ -19,6 +19,8 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/preflight/gather"
 	"github.com/galeratop/galeratop/collector/preflight/trial"
@@ -87,7 +89,7 @@ var preflightFormats = map[string]func(io.Writer, *preflight.Verdict) error{
 
 // wantsTrial reports whether the options are to be tried. The trial runs programs and opens files of this machine,
 // which say nothing about another. A guard lets through a start that only fails, so it need not find out.
-func (f *preflightFlags) wantsTrial(way host.Transport) bool { return way.Local() && !f.guard }
+func (f *preflightFlags) wantsTrial(way transport.Transport) bool { return way.Local() && !f.guard }
 
 func runPreflight(ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f *preflightFlags) error {
 	o, err := f.options()
@@ -141,7 +143,7 @@ func aimPreflight(
 		o.Query = sessions.memberPoller(t)
 		o.Read = hostReader(t)
 		o.Hosts, o.Driver = new(HostsOf(t)), t.Driver
-		o.ByHand = len(t.Service[string(host.Start)]) == 0
+		o.ByHand = len(t.Service[string(operations.Start)]) == 0
 	}
 	if f.container != "" {
 		return t, inContainer(ctx, o, t, f.container)
@@ -151,7 +153,7 @@ func aimPreflight(
 
 // options converts the flags that describe the local node.
 func (f *preflightFlags) options() (gather.Options, error) {
-	o := gather.Options{Transport: host.Transport{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Bootstrapping: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
+	o := gather.Options{Transport: transport.Transport{Prefix: []string{}}, Unit: f.unit, Recover: f.recover, Bootstrapping: f.bootstrap, AcceptSST: f.acceptSST, Guard: f.guard}
 	o.ByHand = true
 	if own := host.OwnUnit(); own != "" && (f.unit == "" || f.unit == own) {
 		o.Unit, o.Environ = own, os.Environ()
@@ -175,7 +177,7 @@ func inContainer(ctx context.Context, o *gather.Options, t *config.Target, name 
 		return usage("--container %s: config.toml has no such container or host in a cluster with runtime", model.Printable(name, 100))
 	}
 	o.Transport, o.Host, o.Environ, o.Unit = wayOf(t).Visiting(), t.HostOf(nodes[own]), nil, ""
-	c, err := host.InspectContainer(ctx, o.Transport, o.Host)
+	c, err := transport.InspectContainer(ctx, o.Transport, o.Host)
 	if err != nil {
 		return noAnswer("%w", err)
 	}

@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 func TestPreflightTriesOptionsOnlyForThisMachine(t *testing.T) {
@@ -13,7 +13,7 @@ func TestPreflightTriesOptionsOnlyForThisMachine(t *testing.T) {
 	if !f.wantsTrial(own.Transport) {
 		t.Error("want a trial for this machine")
 	}
-	if f.wantsTrial(host.Transport{Prefix: []string{"ssh", "{host}"}}) {
+	if f.wantsTrial(transport.Transport{Prefix: []string{"ssh", "{host}"}}) {
 		t.Error("want no trial for a host that is reached by ssh")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/collector/tunnel"
@@ -114,7 +115,7 @@ func ownNode(ctx context.Context, t *config.Target, address string) (*member.Ide
 	return &member.Identity{}, nil
 }
 
-var thisMachine = host.Transport{Prefix: []string{}}
+var thisMachine = transport.Transport{Prefix: []string{}}
 
 // isGaleraAt reports whether an address has the socket or the port of a Galera node.
 func isGaleraAt(id *member.Identity, address string) bool {

@@ -15,7 +15,7 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 
 	"github.com/galeratop/galeratop/collector/balancer"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -111,14 +111,14 @@ func (b *balancerConfig) checkLogin(where, address string) error {
 }
 
 func (b *balancerConfig) checkHost(where string, c *clusterConfig) error {
-	way := host.Transport{Prefix: c.HostCommand}
+	way := transport.Transport{Prefix: c.HostCommand}
 	switch {
 	case b.Host == "":
 		return nil
 	case b.kind() != model.BalancerHAProxy || isURL(b.Address):
 		return &Error{Where: where, What: "host is only for HAProxy's socket", Hint: "put the host into address"}
-	case host.CheckName(b.Host) != "":
-		return &Error{Where: where, What: "host: " + host.CheckName(b.Host)}
+	case transport.CheckName(b.Host) != "":
+		return &Error{Where: where, What: "host: " + transport.CheckName(b.Host)}
 	case !way.PerHost():
 		return &Error{Where: where, What: "host needs a host_command with {host}", Hint: "add one to the cluster, or remove host"}
 	case strings.ContainsAny(b.Address, ",!'\"\\({ "): // socat would take these for its own syntax
@@ -255,7 +255,7 @@ func (r *resolver) balancerDialer(on string) func(ctx context.Context, network, 
 		if on == "" {
 			return t.Tunnel.Dial(ctx, network, address)
 		}
-		way := host.Transport{Prefix: r.cluster.HostCommand, Proxy: t.Tunnel.ProxyCommand()}
+		way := transport.Transport{Prefix: r.cluster.HostCommand, Proxy: t.Tunnel.ProxyCommand()}
 		if t.Site != nil {
 			way = t.Site.Unchecked()
 		}

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
@@ -59,14 +59,14 @@ func (d *document) checkHost(name string, c *clusterConfig) error {
 	if err := checkPlaceholders(where("host_command"), c.HostCommand); err != nil {
 		return err
 	}
-	if why := (host.Transport{Prefix: c.HostCommand}).Check(); why != "" {
+	if why := (transport.Transport{Prefix: c.HostCommand}).Check(); why != "" {
 		return &Error{Where: where("host_command"), What: why}
 	}
 	for _, from := range slices.Sorted(maps.Keys(c.HostNames)) {
 		if err := checkAddresses(where("host_names", from), []string{from}); err != nil {
 			return err
 		}
-		if why := host.CheckName(c.HostNames[from]); why != "" {
+		if why := transport.CheckName(c.HostNames[from]); why != "" {
 			return &Error{Where: where("host_names", from), What: fmt.Sprintf("%q: %s", c.HostNames[from], why)}
 		}
 	}
@@ -95,12 +95,12 @@ func (d *document) checkHost(name string, c *clusterConfig) error {
 
 // checkPlaceholders rejects unknown placeholders.
 func checkPlaceholders(where string, words []string) error {
-	mark := host.UnknownPlaceholder(words)
+	mark := transport.UnknownPlaceholder(words)
 	if mark == "" {
 		return nil
 	}
 	var valid []string
-	for _, p := range host.Placeholders {
+	for _, p := range transport.Placeholders {
 		valid = append(valid, p.Mark)
 	}
 	return &Error{Where: where, What: mark + " is not a placeholder", Hint: humanize.Hint(mark, valid)}

@@ -7,8 +7,8 @@ import (
 	"net"
 	"slices"
 
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/internal/humanize"
 )
@@ -18,7 +18,7 @@ var runtimes = []string{"docker", "podman"}
 // checkRuntime validates runtime and containers.
 func (d *document) checkRuntime(name string, c *clusterConfig) error {
 	where := func(key string) string { return d.where("clusters", name, key) }
-	addresses, way := c.addresses(), host.Transport{Prefix: c.HostCommand}
+	addresses, way := c.addresses(), transport.Transport{Prefix: c.HostCommand}
 	switch {
 	case c.Runtime == nil && c.Containers == nil:
 		return nil
@@ -66,8 +66,8 @@ func (c *clusterConfig) hostCommand() []string {
 		return slices.Clone(c.HostCommand)
 	}
 	target := "{host}" // on one host, the containers' names stand for the hosts'
-	if (host.Transport{Prefix: c.HostCommand}).PerHost() {
-		target = host.ContainerMark
+	if (transport.Transport{Prefix: c.HostCommand}).PerHost() {
+		target = transport.ContainerMark
 		if len(c.Containers) == 1 {
 			target = c.Containers[0]
 		}
@@ -88,7 +88,7 @@ func (r *resolver) containers() error {
 	if len(c.addresses()) == 0 {
 		addresses, err = joinAll(c.Containers, t.port)
 		t.Seeds = addresses
-		t.located = remote.NewContainers(host.Transport{Prefix: t.HostCommand}, addresses)
+		t.located = remote.NewContainers(transport.Transport{Prefix: t.HostCommand}, addresses)
 	}
 	if err != nil || len(addresses) != len(c.Containers) {
 		return err // one name for all hosts
@@ -99,7 +99,7 @@ func (r *resolver) containers() error {
 		t.Containers[t.HostOf(address)], names[address] = c.Containers[i], c.Containers[i]
 	}
 	switch {
-	case !(host.Transport{Prefix: c.HostCommand}).PerHost():
+	case !(transport.Transport{Prefix: c.HostCommand}).PerHost():
 		maps.Copy(names, t.HostNames)
 		t.HostNames, t.Containers = names, nil
 	case len(t.Containers) < len(addresses):

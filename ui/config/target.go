@@ -13,7 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/db/pool"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/kube"
 	"github.com/galeratop/galeratop/collector/prometheus"
 	"github.com/galeratop/galeratop/collector/remote"
@@ -338,7 +338,7 @@ func (r *resolver) fill() {
 	t.BackupStamp = deref(r.cluster.BackupStamp)
 	t.BackupDir, t.BackupMaxAge = deref(r.cluster.BackupDir), parseAge(deref(r.cluster.BackupMaxAge))
 	t.ServerDefaults, t.ServerUser = deref(r.cluster.Service.DefaultsFile), deref(r.cluster.Service.User)
-	if way := (host.Transport{Prefix: t.HostCommand}); way.Known() && !way.PerHost() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
+	if way := (transport.Transport{Prefix: t.HostCommand}); way.Known() && !way.PerHost() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
 		t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, "host_command")+" has no {host}: commands work only for nodes on this host")
 	}
 	t.User = cmp.Or(m["user"].value, r.env.User)

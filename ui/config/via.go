@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/tunnel"
 )
 
@@ -17,7 +17,7 @@ func (r *resolver) readVia() error {
 	if via == "" {
 		via, where = *r.cluster.Via, r.doc.where("clusters", r.name, "via")
 	}
-	way := host.Transport{Prefix: r.cluster.HostCommand}
+	way := transport.Transport{Prefix: r.cluster.HostCommand}
 	switch {
 	case !tunnel.IsHost(via):
 		const hint = "give [USER@]HOST[:PORT], and put further options into ~/.ssh/config"

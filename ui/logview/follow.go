@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -96,8 +97,8 @@ func (msg readMsg) Apply(s *console.Console) bool {
 		t.source = msg.follower.Source
 	}
 	if msg.err != nil {
-		e, ok := errors.AsType[*host.Error](msg.err)
-		t.refused = ok && e.Kind == host.Denied
+		e, ok := errors.AsType[*transport.Error](msg.err)
+		t.refused = ok && e.Kind == transport.Denied
 		return true
 	}
 	m.shift(t.add(msg.page))

@@ -16,7 +16,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -72,7 +72,7 @@ func confine(t *testing.T, pid int, controller string, oldLimit, limit [2]string
 // watch collects a cluster with its hosts, and returns a function that waits for figures of a node.
 func watch(t *testing.T, c *cluster.Cluster) (await func(*testing.T, string, func(*model.HostUsage) bool) *model.HostUsage) {
 	t.Helper()
-	hosts := inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}
+	hosts := inventory.Hosts{Transport: transport.Transport{Prefix: []string{}}}
 	feed := collector.New(collector.Options{Seeds: c.Addresses(), Resources: hosts.Resources, Driver: driver})
 	feed.Demand(model.SubjectUsage)
 	var running sync.WaitGroup

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -67,7 +67,7 @@ func (r *Reader) findVolume(ctx context.Context, dataDir string) volume {
 	if r.process.pid == "" {
 		return v
 	}
-	locks := r.search(ctx, host.Search{Pattern: " WRITE +" + r.process.pid + " ", Files: []string{locksFile}, Most: 16})
+	locks := r.search(ctx, transport.Search{Pattern: " WRITE +" + r.process.pid + " ", Files: []string{locksFile}, Most: 16})
 	held := map[device]int{}
 	var most device // the redo log or a table may be elsewhere
 	for _, line := range locks[locksFile] {
@@ -86,7 +86,7 @@ func (r *Reader) findVolume(ctx context.Context, dataDir string) volume {
 		return v
 	}
 	v = volume{device: most, name: r.mappedName(ctx, most)}
-	search := host.Search{Pattern: "^[0-9]+ [0-9]+ " + most.String() + " ", Files: []string{mountsFile}, Most: 16}
+	search := transport.Search{Pattern: "^[0-9]+ [0-9]+ " + most.String() + " ", Files: []string{mountsFile}, Most: 16}
 	for _, m := range parseMounts(r.search(ctx, search)) {
 		if v.dir == "" || (strings.HasPrefix(dataDir, m.point+"/") && len(m.point) > 1) {
 			v.dir = m.point

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sockets"
@@ -27,7 +27,7 @@ var ErrNoProc = errors.New("the host has no readable /proc, or no grep")
 
 // shell is the part of a host.Session that a Reader needs.
 type shell interface {
-	Grep(ctx context.Context, search host.Search) (string, error)
+	Grep(ctx context.Context, search transport.Search) (string, error)
 	Link(ctx context.Context, name string) (string, error)
 	Sockets(ctx context.Context, filter []string) (string, error)
 	Script(ctx context.Context, script string, args ...string) (string, error)
@@ -38,7 +38,7 @@ type shell interface {
 
 // Reader reads the resources of one server through one login. It is not safe for concurrent use, and of no use after an error.
 type Reader struct {
-	transport host.Transport
+	transport transport.Transport
 	name      string
 	session   shell
 	err       error // the first; nothing is asked after it
@@ -61,7 +61,7 @@ type Reader struct {
 }
 
 // Open returns a Reader for a host. Close it when done.
-func Open(ctx context.Context, w host.Transport, name string) (*Reader, error) {
+func Open(ctx context.Context, w transport.Transport, name string) (*Reader, error) {
 	session, err := w.Open(ctx, name)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func (r *Reader) Close() { r.session.Close() }
 
 // Read returns the figures of now, with the rates since the last call. It takes host.DefaultTimeout at most.
 func (r *Reader) Read(ctx context.Context, server Server) (*model.HostUsage, error) {
-	ctx, cancel := context.WithTimeout(ctx, host.DefaultTimeout)
+	ctx, cancel := context.WithTimeout(ctx, transport.DefaultTimeout)
 	defer cancel()
 	began := time.Now()
 	if r.mustSurvey(server, began) {
@@ -168,7 +168,7 @@ func (r *Reader) survey(ctx context.Context, server Server) {
 	if same && r.process == before {
 		return
 	}
-	r.cgroups = parseMounts(r.search(ctx, host.Search{Pattern: " - cgroup2? ", Files: []string{mountsFile}, Most: 64}))
+	r.cgroups = parseMounts(r.search(ctx, transport.Search{Pattern: " - cgroup2? ", Files: []string{mountsFile}, Most: 64}))
 	r.volume = r.findVolume(ctx, server.DataDir)
 	r.rounds, r.last, r.space, r.spaceDue = 0, nil, space{}, time.Time{}
 }
@@ -198,10 +198,10 @@ func (r *Reader) refreshSpace(ctx context.Context) {
 }
 
 func (r *Reader) grep(ctx context.Context, pattern string, names ...string) files {
-	return r.search(ctx, host.Search{Pattern: pattern, Files: names})
+	return r.search(ctx, transport.Search{Pattern: pattern, Files: names})
 }
 
-func (r *Reader) search(ctx context.Context, search host.Search) files {
+func (r *Reader) search(ctx context.Context, search transport.Search) files {
 	if r.err != nil || (len(search.Files) == 0 && search.Glob == "") {
 		return nil
 	}

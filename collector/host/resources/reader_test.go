@@ -14,14 +14,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
 // kernel is a host's files, links and the answer of df, by name.
 type kernel map[string]string
 
-func (k kernel) Grep(_ context.Context, search host.Search) (string, error) {
+func (k kernel) Grep(_ context.Context, search transport.Search) (string, error) {
 	pattern, err := regexp.Compile(search.Pattern)
 	if err != nil {
 		return "", err
@@ -236,7 +236,7 @@ func TestTheNodesServerIsToldFromOthers(t *testing.T) {
 			_, err := io.WriteString(stdout, links[argv[len(argv)-1]]+"\n")
 			return 0, err
 		}
-		r := &Reader{session: k, name: "db1", transport: host.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Through: sudo}}
+		r := &Reader{session: k, name: "db1", transport: transport.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Through: sudo}}
 		read(t, r, running)
 		if r.process.pid != c.want || slices.Contains(r.Gaps(), OtherServers) != (c.want == "") {
 			t.Errorf("%s: process %q, gaps %v", name, r.process.pid, r.Gaps())

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -27,7 +27,7 @@ type layout struct {
 }
 
 // round returns the one search that brings all counters.
-func (l *layout) round() host.Search {
+func (l *layout) round() transport.Search {
 	lines := "[0-9]|some |Mem(Total|Available)|Vm(RSS|Swap)|NSpid|Threads|(read|write)_bytes|" +
 		"usage_usec|nr_throttled|(total_)?(in)?active_file|cpu"
 	if l.pinned != nil {
@@ -54,7 +54,7 @@ func (l *layout) round() host.Search {
 		asked = append(asked, t.dir+"/io.stat", t.dir+oldThrottle+t.kind.oldCount)
 	}
 	slices.Sort(asked)
-	return host.Search{Pattern: "^(" + lines + ")", Files: slices.Compact(asked)}
+	return transport.Search{Pattern: "^(" + lines + ")", Files: slices.Compact(asked)}
 }
 
 func (l *layout) pressureFile(resource string) string {

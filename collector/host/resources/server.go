@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sockets"
 	"github.com/galeratop/galeratop/model/threads"
@@ -104,7 +104,7 @@ const (
 
 // findProcess returns the server's process, or why there is none.
 func (r *Reader) findProcess(ctx context.Context, server Server) (process, Gap) {
-	names := r.search(ctx, host.Search{Pattern: "^(mariadbd|mysqld)(-debug)?$", Glob: "/proc/[0-9]*/comm"})
+	names := r.search(ctx, transport.Search{Pattern: "^(mariadbd|mysqld)(-debug)?$", Glob: "/proc/[0-9]*/comm"})
 	var all []process
 	asked := []string{uptimeFile}
 	for _, file := range slices.Sorted(maps.Keys(names)) {
@@ -165,7 +165,7 @@ func (r *Reader) choose(ctx context.Context, all []process, server Server, since
 	// One that has hung since before we came has told us nothing. It may be in uninterruptible sleep, or stopped.
 	hangs := func(p process) bool {
 		return server.StandsStill && server.DataDir == "" &&
-			len(r.search(ctx, host.Search{Pattern: "^State:.[DTt]", Glob: p.file("task/*/status")})) > 0
+			len(r.search(ctx, transport.Search{Pattern: "^State:.[DTt]", Glob: p.file("task/*/status")})) > 0
 	}
 	for _, fits := range []func(process) bool{inDataDir, startedThen, toldBySudo, behindLink, hangs} {
 		fitting := slices.DeleteFunc(slices.Clone(all), func(p process) bool { return !fits(p) })
@@ -184,7 +184,7 @@ func (r *Reader) readLink(ctx context.Context, args ...string) string {
 	if r.err != nil || r.refused {
 		return ""
 	}
-	out, err := r.transport.Run(ctx, r.name, host.Command{Argv: append([]string{"readlink"}, args...), OnlyReads: true})
+	out, err := r.transport.Run(ctx, r.name, transport.Command{Argv: append([]string{"readlink"}, args...), OnlyReads: true})
 	if err != nil {
 		r.refused = true
 		return ""

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sockets"
@@ -57,7 +57,7 @@ func (r *Reader) socketsInProc(ctx context.Context, ports []int) ([]sockets.Sock
 	for i, port := range ports {
 		patterns[i] = fmt.Sprintf("[0-9A-F]:%04X ", port)
 	}
-	f := r.search(ctx, host.Search{Pattern: strings.Join(patterns, "|"), Files: []string{dir + "tcp", dir + "tcp6"}})
+	f := r.search(ctx, transport.Search{Pattern: strings.Join(patterns, "|"), Files: []string{dir + "tcp", dir + "tcp6"}})
 	return sockets.ParseProc(slices.Concat(f[dir+"tcp"], f[dir+"tcp6"]), ports[0])
 }
 

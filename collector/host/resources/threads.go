@@ -8,7 +8,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -37,7 +37,7 @@ func (r *Reader) readThreads(ctx context.Context, round files) {
 		return
 	}
 	add := func(file, pattern string) {
-		maps.Copy(round, r.search(ctx, host.Search{Pattern: pattern, Glob: r.process.file("task/*/" + file)}))
+		maps.Copy(round, r.search(ctx, transport.Search{Pattern: pattern, Glob: r.process.file("task/*/" + file)}))
 	}
 	add("schedstat", "^[1-9]") // a fifth the size of stat
 	add("io", "^(read|write)_bytes")

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,7 +40,7 @@ func seconds(s float64) time.Duration {
 
 // asleep returns the directories of a process's threads that are in uninterruptible sleep.
 func (r *Reader) asleep(ctx context.Context, p process) (threads []string) {
-	found := r.search(ctx, host.Search{Pattern: "^State:.D", Glob: p.file("task/*/status")})
+	found := r.search(ctx, transport.Search{Pattern: "^State:.D", Glob: p.file("task/*/status")})
 	for _, file := range slices.Sorted(maps.Keys(found)) {
 		if _, err := strconv.ParseUint(path.Base(path.Dir(file)), 10, 32); err == nil && len(threads) < mostWaits {
 			threads = append(threads, p.file("task/"+path.Base(path.Dir(file))))
@@ -96,7 +96,7 @@ func (r *Reader) fileOf(ctx context.Context, call []string) (file, volume string
 func (r *Reader) childWaits(ctx context.Context, now float64) (waits []model.HostWait) {
 	var children []process
 	var stats []string
-	for _, lines := range r.search(ctx, host.Search{Pattern: "[0-9]", Glob: r.process.file("task/*/children")}) {
+	for _, lines := range r.search(ctx, transport.Search{Pattern: "[0-9]", Glob: r.process.file("task/*/children")}) {
 		for pid := range strings.FieldsSeq(lines[0]) {
 			if _, err := strconv.ParseUint(pid, 10, 32); err == nil && len(children) < mostWaits {
 				children, stats = append(children, process{pid: pid}), append(stats, process{pid: pid}.file("stat"))

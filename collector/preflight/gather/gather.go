@@ -15,6 +15,8 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/hostport"
@@ -25,7 +27,7 @@ import (
 
 // Options configures Collect.
 type Options struct {
-	Transport    host.Transport
+	Transport    transport.Transport
 	Host         string // "" for this host
 	DefaultsFile string // --defaults-file
 	Unit         string // the server's service unit; "" for the defaults
@@ -118,15 +120,15 @@ func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Fa
 	if !g.Known() || g.Value == nil || g.Value.Exact() || f.State.Server.Value.Running {
 		return
 	}
-	lock, err := host.TakeLock(ctx, o.Transport, o.Host, facts, f.State.DataDir.Value.Path, "recover-position")
+	lock, err := operations.TakeLock(ctx, o.Transport, o.Host, facts, f.State.DataDir.Value.Path, "recover-position")
 	switch {
 	case err == nil:
 		defer lock.Release()
-	case errors.Is(err, host.ErrLocked):
+	case errors.Is(err, operations.ErrLocked):
 		f.NotRecovered = err.Error()
 		return
 	}
-	at, err := host.Recover(ctx, o.Transport, o.Host, facts, nil)
+	at, err := operations.Recover(ctx, o.Transport, o.Host, facts, nil)
 	if err != nil {
 		f.NotRecovered = err.Error()
 		return
@@ -173,7 +175,7 @@ func (o *Options) probeContainers(ctx context.Context, peers []preflight.Peer) {
 	}
 	for _, address := range slices.Compact(slices.Sorted(slices.Values(o.Known))) {
 		name, _ := o.Hosts.Of(&model.Node{Address: address})
-		c, err := host.InspectContainer(ctx, o.Hosts.Transport, name)
+		c, err := transport.InspectContainer(ctx, o.Hosts.Transport, name)
 		for i := 0; err == nil && i < len(peers); i++ {
 			p := &peers[i]
 			bare, port, _ := net.SplitHostPort(p.Address)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
 )
@@ -48,8 +49,8 @@ func table(address string) string {
 		"wsrep-provider-options gmcast.listen_addr=tcp://127.9.0.3:4567\n\n"
 }
 
-func (m machine) way() host.Transport {
-	return host.Transport{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, out, _ io.Writer) (int, error) {
+func (m machine) way() transport.Transport {
+	return transport.Transport{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, out, _ io.Writer) (int, error) {
 		line, found := strings.Join(argv, " "), ""
 		for words := range m {
 			if strings.HasPrefix(line, words) && len(words) > len(found) {

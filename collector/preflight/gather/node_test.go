@@ -11,7 +11,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/demo"
@@ -42,7 +42,7 @@ func observeCluster(t *testing.T, scenario string) (*model.Snapshot, *inventory.
 		<-done
 		_ = sim.Close()
 	})
-	hosts := &inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	hosts := &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	for s := range col.Snapshots() {
 		if len(s.Nodes) == 3 && allSyncedWithVariables(s) {
 			return s, hosts
@@ -90,7 +90,7 @@ func TestAnEmptyGcommIsFoundInTheOptionFilesOfANodeElsewhere(t *testing.T) {
 }
 
 // withEmptyAddress simulates configuration management writing an empty wsrep_cluster_address.
-func withEmptyAddress(through host.Through) host.Through {
+func withEmptyAddress(through transport.Through) transport.Through {
 	return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
 		var printed bytes.Buffer
 		exit, err := through(ctx, name, argv, &printed, stderr)

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
@@ -28,7 +28,7 @@ const (
 func Directory(ctx context.Context, hosts *inventory.Hosts, n *model.Node, dir string) ([]model.Backup, error) {
 	name, _ := hosts.Of(n)
 	run := func(argv ...string) (string, error) {
-		out, err := hosts.Transport.Run(ctx, name, host.Command{Argv: argv, OnlyReads: true})
+		out, err := hosts.Transport.Run(ctx, name, transport.Command{Argv: argv, OnlyReads: true})
 		if err == nil && out.Truncated {
 			err = errors.New("it has too many backups to read")
 		}
@@ -37,7 +37,7 @@ func Directory(ctx context.Context, hosts *inventory.Hosts, n *model.Node, dir s
 	// Both are tried in any case: doctor lists the commands that sudo refuses.
 	lines, err := run(append(strings.Fields(search), dir)...)
 	times, errTimes := run(append([]string{"find", "-H", dir}, strings.Fields(fileTimes)...)...)
-	if e, ok := errors.AsType[*host.Error](err); ok && e.Kind == host.Failed && e.Exit == 1 { // no line matches
+	if e, ok := errors.AsType[*transport.Error](err); ok && e.Kind == transport.Failed && e.Exit == 1 { // no line matches
 		return nil, nil
 	}
 	if err := cmp.Or(err, errTimes); err != nil {
@@ -57,7 +57,7 @@ func Directory(ctx context.Context, hosts *inventory.Hosts, n *model.Node, dir s
 // onHost names the path and the node in an error.
 func onHost(err error, file string, n *model.Node) error {
 	absent := regexp.MustCompile(regexp.QuoteMeta(file) + `\S?: No such file`) // find puts the name in quotes
-	if e, ok := errors.AsType[*host.Error](err); ok && absent.MatchString(e.Text) {
+	if e, ok := errors.AsType[*transport.Error](err); ok && absent.MatchString(e.Text) {
 		err = fs.ErrNotExist
 	}
 	return fmt.Errorf("%s on %s: %w", file, n.Name, err)

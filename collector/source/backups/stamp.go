@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 )
@@ -20,7 +20,7 @@ var errNoFile = errors.New("it is not a regular file")
 func Stamp(ctx context.Context, hosts *inventory.Hosts, n *model.Node, file string) ([]model.Backup, error) {
 	name, _ := hosts.Of(n)
 	argv := []string{"find", "-H", file, "-maxdepth", "0", "-type", "f", "-printf", "%Ts"}
-	out, err := hosts.Transport.Run(ctx, name, host.Command{Argv: argv, OnlyReads: true})
+	out, err := hosts.Transport.Run(ctx, name, transport.Command{Argv: argv, OnlyReads: true})
 	if err != nil {
 		return nil, onHost(err, file, n)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/collector/writeset"
@@ -198,7 +199,7 @@ func (s *Source) ReadPages(ctx context.Context) (paged []*writeset.Transaction, 
 }
 
 func (s *Source) checkConnection(err error) {
-	if e, ok := errors.AsType[*host.Error](err); ok && (e.Kind == host.Unreachable || e.Kind == host.TimeOut) {
+	if e, ok := errors.AsType[*transport.Error](err); ok && (e.Kind == transport.Unreachable || e.Kind == transport.TimeOut) {
 		s.Disconnected = err
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/model"
@@ -99,7 +100,7 @@ func TestBinaryLogsAreOrderedByTheirNumbers(t *testing.T) {
 func TestTheDefaultLogsOfMySQLAreFoundOnAHost(t *testing.T) {
 	reading := &inventory.Reading{State: &host.State{}}
 	reading.State.DataDir.Value.Path, _ = filepath.Abs("../testdata/mysql")
-	hosts := &inventory.Hosts{Transport: host.Transport{Prefix: []string{"env"}}}
+	hosts := &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"env"}}}
 	source := OnHost(hosts, &model.Node{Name: "db1", Address: "127.0.0.1:3306"}, reading)
 	sum, err := source.Summarise(t.Context(), Filter{Seqnos: writeset.Range{First: 1}})
 	if err != nil || sum.Inserted != 5 {

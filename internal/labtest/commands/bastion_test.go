@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
@@ -139,9 +139,9 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 	port := b.listen(t)
 	t.Run("commands for hosts share the login", func(t *testing.T) {
 		before := len(b.logins())
-		way := host.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: cli.HostsOf(target).Transport.Proxy}
+		way := transport.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: cli.HostsOf(target).Transport.Proxy}
 		run := func() error {
-			_, err := way.Run(ctx, "127.0.0.1", host.Command{Argv: []string{"true"}})
+			_, err := way.Run(ctx, "127.0.0.1", transport.Command{Argv: []string{"true"}})
 			return err
 		}
 		if err := run(); err != nil || len(b.logins()) != before {

@@ -16,7 +16,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -213,7 +213,7 @@ func (l *bottleneckLab) coldChecks() (withHost, alone *model.Snapshot) {
 		return s
 	}
 	var both sync.WaitGroup
-	both.Go(func() { withHost = check("host", inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}) })
+	both.Go(func() { withHost = check("host", inventory.Hosts{Transport: transport.Transport{Prefix: []string{}}}) })
 	both.Go(func() { alone = check("SQL", inventory.Hosts{}) })
 	both.Wait()
 	return withHost, alone

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -281,7 +281,7 @@ func (r *staging) play(truth *incident) (withHost, alone *model.Snapshot) {
 	r.slowest.Store(0)
 	began := time.Now()
 	var both sync.WaitGroup
-	local := inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}
+	local := inventory.Hosts{Transport: transport.Transport{Prefix: []string{}}}
 	var byHost, bySQL []*model.Snapshot
 	both.Go(func() { byHost = coldSnapshots(r.T, r.c.Addresses(), "watcher", local) })
 	both.Go(func() { bySQL = coldSnapshots(r.T, r.c.Addresses(), "watcher", inventory.Hosts{}) })

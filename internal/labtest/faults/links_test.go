@@ -14,7 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -29,7 +29,7 @@ type cutLab struct {
 	cuts map[[2]string]bool // from, to
 }
 
-var thisHost = inventory.Hosts{Transport: host.Transport{Prefix: []string{}}}
+var thisHost = inventory.Hosts{Transport: transport.Transport{Prefix: []string{}}}
 
 // regrouped is longer than the lab's evs.inactive_timeout and the views that follow it.
 const regrouped = 14 * time.Second

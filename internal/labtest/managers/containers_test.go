@@ -16,6 +16,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/labtest"
@@ -310,9 +312,9 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	refused := func(what string) {
 		t.Helper()
 		hosts := cli.HostsOf(l.target(cli.New(cli.Setup{})))
-		change := (&host.Data{Dir: "/var/lib/mysql"}).MarkSafe()
+		change := operations.MarkSafe(&host.Data{Dir: "/var/lib/mysql"})
 		err := change.Apply(t.Context(), hosts.Transport, "db3", host.Facts{Flavour: model.FlavourMariaDB}, nil)
-		if e, ok := err.(*host.Error); !ok || !strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
+		if e, ok := err.(*transport.Error); !ok || !strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
 			t.Errorf("%s: %v", what, err)
 		}
 	}
@@ -320,7 +322,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	refused("paused")
 	r := l.inspect("db3")
 	_, err := r.Service.Do(t.Context(), cli.HostsOf(l.target(cli.New(cli.Setup{}))).Transport, "db3",
-		host.Kill, host.Facts{}, nil)
+		operations.Kill, host.Facts{}, nil)
 	if after := l.inspect("db3").State.Server; err != nil || !r.State.Server.Value.Frozen || !after.Known() || after.Value.Running {
 		t.Errorf("paused: %+v; killed: %v, %+v", r.State.Server, err, after)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -101,7 +102,7 @@ func TestUnderPacemakerAHealthyClusterIsOK(t *testing.T) {
 	// With neither a server nor Pacemaker running, only the stored configuration tells.
 	_, err := lab.Hosts[0].Run(t.Context(), "sh", "-c", "kill -KILL $(ps -e -o pid= -o comm= | awk '/pacemaker|corosync/ {print $1}')")
 	must(t, err)
-	m, err := host.ReadPacemaker(t.Context(), host.Transport{Prefix: []string{lab.SSH(), "{host}"}}, "db1")
+	m, err := host.ReadPacemaker(t.Context(), transport.Transport{Prefix: []string{lab.SSH(), "{host}"}}, "db1")
 	if err != nil || !m.InCharge() {
 		t.Errorf("%+v, %v", m, err)
 	}

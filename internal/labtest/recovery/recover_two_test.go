@@ -10,7 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -24,8 +25,8 @@ func serviceByFiles(t *testing.T, c *cluster.Cluster) (hosts inventory.Hosts, st
 	dir := t.TempDir()
 	const ask = `echo "$1 $2" >>"$0/asked"; while [ ! -e "$0/$2" ]; do sleep 0.2; done`
 	hosts = labtest.Hosts(c)
-	hosts.Transport, hosts.Custom = host.Transport{Prefix: []string{}}, map[host.Operation][]string{}
-	for _, op := range []host.Operation{host.Start, host.Bootstrap} {
+	hosts.Transport, hosts.Custom = transport.Transport{Prefix: []string{}}, map[operations.Operation][]string{}
+	for _, op := range []operations.Operation{operations.Start, operations.Bootstrap} {
 		hosts.Custom[op] = []string{"sh", "-c", ask, dir, string(op), "{host}"}
 	}
 	started = func() []string {

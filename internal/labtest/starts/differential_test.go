@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/labtest"
@@ -349,7 +350,7 @@ func (b *bench) planStart(ctx context.Context, s *editedStart, n *cluster.Node) 
 	}
 	node := snapshot.Nodes[slices.IndexFunc(snapshot.Nodes, func(o *model.Node) bool { return o.Address == n.Address })]
 	hosts := &inventory.Hosts{
-		Transport: host.Transport{Prefix: []string{}}, DefaultsFile: func(string) string { return n.DefaultsFile },
+		Transport: transport.Transport{Prefix: []string{}}, DefaultsFile: func(string) string { return n.DefaultsFile },
 	}
 	reading := hosts.Inspect(ctx, node, time.Now)
 	s.allowed = service.MayStart(snapshot, actions.HostOrder{

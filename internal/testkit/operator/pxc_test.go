@@ -13,6 +13,8 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -176,8 +178,8 @@ func TestCorruptDataIsRecognisedOnPXC(t *testing.T) {
 		}
 		time.Sleep(4 * time.Second) // into the SST
 		happen(t, a.Cluster, demo.Action{Do: demo.Crash, Node: "db2"})
-		_, err := host.Recover(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC}, nil)
-		if e, ok := errors.AsType[*host.Error](err); !ok || e.Kind != host.Broken {
+		_, err := operations.Recover(t.Context(), a.site.Hosts.Transport, "db2", host.Facts{Flavour: model.FlavourPXC}, nil)
+		if e, ok := errors.AsType[*transport.Error](err); !ok || e.Kind != transport.Broken {
 			t.Error(err)
 		}
 	})
@@ -189,14 +191,14 @@ func TestAServerThatTheScriptOfPXC57HasBootstrappedIsStoppedByIt(t *testing.T) {
 		defer func() { _ = a.Close() }()
 		way, facts := a.site.Hosts.Transport, host.Facts{Flavour: model.FlavourPXC}
 		happen(t, a.Cluster, demo.Action{Do: demo.Stop, Node: "db2"}, demo.Action{Do: demo.Stop, Node: "db3"})
-		for _, op := range []host.Operation{host.Stop, host.Bootstrap, host.Stop} {
+		for _, op := range []operations.Operation{operations.Stop, operations.Bootstrap, operations.Stop} {
 			time.Sleep(5 * time.Second)
-			service, err := host.Detect(t.Context(), way, "db1", facts.Flavour, nil)
+			service, err := operations.Detect(t.Context(), way, "db1", facts.Flavour, nil)
 			actiontest.Must(t, err)
 			_, err = service.Do(t.Context(), way, "db1", op, facts, nil)
 			actiontest.Must(t, err)
 			state, err := host.Inspect(t.Context(), way, "db1", facts)
-			if err != nil || state.Server.Value.Running != (op == host.Bootstrap) || !state.Bootstraps.Known() {
+			if err != nil || state.Server.Value.Running != (op == operations.Bootstrap) || !state.Bootstraps.Known() {
 				t.Fatalf("after %s: %v, %+v, %+v", op, err, state.Server, state.Bootstraps)
 			}
 		}

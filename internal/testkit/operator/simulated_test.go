@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/model"
@@ -46,7 +46,7 @@ func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 	a.site = Site{
 		Names:     map[string]string{},
 		Addresses: sim.Addresses(), State: t.TempDir(),
-		Hosts:  inventory.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf},
+		Hosts:  inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf},
 		Driver: sim.Driver, Resolve: demo.NoSuchHost, Balancers: sim.Balancers(),
 	}
 	for i, address := range sim.Addresses() {

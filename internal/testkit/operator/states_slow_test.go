@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
 // flushTime is far longer than any wait of the recovery.
@@ -36,7 +36,7 @@ func (s *slowSteps) stage(e event) {
 }
 
 // around changes what galeratop is told by the hosts.
-func (s *slowSteps) around(run host.Through, dataDir func(string) string) host.Through {
+func (s *slowSteps) around(run transport.Through, dataDir func(string) string) transport.Through {
 	return func(ctx context.Context, node string, argv []string, stdout, stderr io.Writer) (int, error) {
 		var out strings.Builder
 		exit, err := run(ctx, node, argv, &out, stderr)

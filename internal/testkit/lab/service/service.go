@@ -9,27 +9,28 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
 // command is the pseudo-program that the lab handles in place of a service manager.
 const command = "lab-service"
 
-// operations implements the service operations. Restart is a single operation, as in systemd.
-var operations = map[host.Operation]func(context.Context, *cluster.Node) error{
-	host.Start:     func(ctx context.Context, n *cluster.Node) error { return n.Start(ctx) },
-	host.Stop:      func(ctx context.Context, n *cluster.Node) error { return n.Stop(ctx) },
-	host.Bootstrap: func(ctx context.Context, n *cluster.Node) error { return n.Bootstrap(ctx) },
-	host.Restart: func(ctx context.Context, n *cluster.Node) error {
+// byOperation implements the service operations. Restart is a single operation, as in systemd.
+var byOperation = map[operations.Operation]func(context.Context, *cluster.Node) error{
+	operations.Start:     func(ctx context.Context, n *cluster.Node) error { return n.Start(ctx) },
+	operations.Stop:      func(ctx context.Context, n *cluster.Node) error { return n.Stop(ctx) },
+	operations.Bootstrap: func(ctx context.Context, n *cluster.Node) error { return n.Bootstrap(ctx) },
+	operations.Restart: func(ctx context.Context, n *cluster.Node) error {
 		if err := n.Stop(ctx); err != nil {
 			return err
 		}
 		return n.Start(ctx)
 	},
-	host.Kill:    func(_ context.Context, n *cluster.Node) error { n.Crash(); return nil },
-	host.Upgrade: func(_ context.Context, n *cluster.Node) error { return n.Upgrade() },
-	host.Status: func(_ context.Context, n *cluster.Node) error {
+	operations.Kill:    func(_ context.Context, n *cluster.Node) error { n.Crash(); return nil },
+	operations.Upgrade: func(_ context.Context, n *cluster.Node) error { return n.Upgrade() },
+	operations.Status: func(_ context.Context, n *cluster.Node) error {
 		if !n.Running() {
 			return errors.New("inactive")
 		}
@@ -39,8 +40,8 @@ var operations = map[host.Operation]func(context.Context, *cluster.Node) error{
 
 // Hosts gives access to the hosts of a lab cluster, all of which are this machine.
 type Hosts struct {
-	Way host.Transport
-	Own map[host.Operation][]string // commands that the lab carries out
+	Way transport.Transport
+	Own map[operations.Operation][]string // commands that the lab carries out
 	// DefaultsFile returns the option file of the server at an address.
 	DefaultsFile func(address string) string
 }
@@ -48,8 +49,8 @@ type Hosts struct {
 // Of makes each node appear to have its own host: commands run locally, other nodes' processes are hidden, and the lab
 // acts as service manager.
 func Of(c *cluster.Cluster) *Hosts {
-	own := map[host.Operation][]string{}
-	for op := range operations {
+	own := map[operations.Operation][]string{}
+	for op := range byOperation {
 		own[op] = []string{command, string(op), "{host}"}
 	}
 	through := func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
@@ -62,7 +63,7 @@ func Of(c *cluster.Cluster) *Hosts {
 		return runOn(ctx, nodeAt(c, name), argv, stdout, stderr)
 	}
 	return &Hosts{
-		Way: host.Transport{Prefix: []string{}, Through: through}, Own: own,
+		Way: transport.Transport{Prefix: []string{}, Through: through}, Own: own,
 		DefaultsFile: func(address string) string {
 			ip, _, _ := strings.Cut(address, ":")
 			if n := nodeAt(c, ip); n != nil {
@@ -89,7 +90,7 @@ func operate(ctx context.Context, c *cluster.Cluster, words []string, stdout, st
 		return 1, nil
 	}
 	_, _ = io.WriteString(stdout, words[0]+" "+n.Name+"\n")
-	if err := operations[host.Operation(words[0])](ctx, n); err != nil {
+	if err := byOperation[operations.Operation(words[0])](ctx, n); err != nil {
 		_, _ = io.WriteString(stderr, strings.ReplaceAll(err.Error(), "\n", "; ")+"\n")
 		return 1, nil
 	}
