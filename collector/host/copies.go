@@ -16,14 +16,14 @@ import (
 const (
 	copyMark        = ".galeratop-"
 	stampLayout     = "20060102T150405Z"
-	ElsewhereSuffix = ".elsewhere"
+	ElsewhereSuffix = ".elsewhere" // after the name of the first
 	// CopyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
 	CopyDirSuffix = ".galeratop-copies"
 )
 
 var copyForm = regexp.MustCompile(`^(/.+)\.galeratop-(\d{8}T\d{6}Z)(\.elsewhere.*)?$`)
 
-// CopyPath returns where Copy puts the data.
+// CopyPath returns where a copy of the data goes.
 func (d *Data) CopyPath(stamp string) string {
 	if volume := d.copyVolume(stamp); volume != "" {
 		return "the new volume " + volume

@@ -1,5 +1,4 @@
-// Package host inspects nodes' hosts and runs commands there, locally or through ssh, docker or kubectl, quoting every
-// argument that must pass through a shell. It does not decide what should be done (see actions/service), and only a
-// Change writes or removes files, on checked absolute paths, just after proving that the server is stopped. Start with
-// Transport.Run, then Inspect, which is read-only, and Service.
+// Package host inspects a node's host and changes nothing there: its option files, unit, processes, logs and data
+// directory. What cannot be read is unknown, and never taken for absent: see Part. Commands reach the host through
+// package transport, and all that changes one is in package operations. Start with Inspect and State.
 package host

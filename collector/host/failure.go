@@ -85,15 +85,6 @@ func (r *Reader) failure(s *State) Part[Failure] {
 	return known(failureOf(h))
 }
 
-// These remain for callers that do not take them from errorlog yet.
-const (
-	CauseOwner   = errorlog.CauseOwner
-	CauseOptions = model.CauseOptions
-	CausePort    = errorlog.CausePort
-	CauseCorrupt = errorlog.CauseCorrupt
-	CauseAlone   = model.CauseAlone
-)
-
 // ExplainRecovery turns the error of a server that could not recover its position into Broken or StartBlocked, if its
 // output or a full disk says which it is.
 func (r *Reader) ExplainRecovery(failed *transport.Error, out *transport.Output) {

@@ -8,11 +8,12 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// A hold is a drop-in that makes every start of the unit fail, whoever asks for it. It is not a mask, which Puppet and
-// Ansible undo, and not under /etc, where they purge what they do not know.
+// HoldName names a hold: a drop-in that makes every start of the unit fail, whoever asks for it. It is not a mask,
+// which Puppet and Ansible undo, and not under /etc, where they purge what they do not know.
 
 const HoldName = "galeratop-hold"
 
+// HoldFile returns the path of a unit's hold.
 func HoldFile(unit string) string {
 	return "/usr/local/lib/systemd/system/" + strings.TrimSuffix(unit, ".service") + ".service.d/" + HoldName + ".conf"
 }
@@ -51,6 +52,7 @@ func (r *Reader) Hold() (held, gap string) {
 	return strings.Join(files, " "), r.holdGap(all, files)
 }
 
+// ShowDropIns returns the command that asks systemd which drop-ins of some units it has loaded.
 func ShowDropIns(units []string) transport.Command {
 	return transport.Reading(append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,DropInPaths"}, units...)...)
 }

@@ -10,7 +10,7 @@ import (
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
 // galeratop or the connection. The holder is an argument, which any console can read in the process table.
 const (
-	LockProgram  = "flock"
+	LockProgram  = "flock" // is how a lock is found in the process table
 	leaderOption = "-s"
 	holderMark   = "galeratop"
 	holderTime   = "20060102T150405.000Z"

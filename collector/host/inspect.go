@@ -157,7 +157,7 @@ func (r *Reader) inspect() (*State, error) {
 	return s, r.fatalErr()
 }
 
-// Reader runs read-only commands on one host.
+// Reader runs read-only commands on one host. Its exported methods serve the checks of package operations.
 type Reader struct {
 	ctx       context.Context //nolint:containedctx // it lives as long as one inspection
 	transport transport.Transport
@@ -203,7 +203,7 @@ func (r *Reader) hangs(kind transport.Kind) bool {
 	return !r.answered
 }
 
-// run returns a command's stdout. It fails fast once the host is unreachable.
+// run is Exec for a command that changes nothing.
 func (r *Reader) run(argv ...string) (string, error) { return r.Exec(transport.Reading(argv...)) }
 
 // asServer runs a command as the server's user, who could have planted symlinks in its directories.
@@ -211,8 +211,10 @@ func (r *Reader) asServer(argv ...string) (string, error) {
 	return r.Exec(transport.ReadingAs(r.facts.Account(), argv...))
 }
 
+// Account returns the OS user that the server runs as.
 func (f *Facts) Account() string { return cmp.Or(f.User, "mysql") }
 
+// Exec returns a command's stdout. It fails fast once the host is unreachable.
 func (r *Reader) Exec(c transport.Command) (string, error) {
 	if err := r.fatalErr(); err != nil {
 		return "", err

@@ -266,11 +266,11 @@ func Exists(ctx context.Context, w transport.Transport, name, path string) Part[
 	return known(true)
 }
 
-const GrastateFile = "grastate.dat"
-
+// Galera's files in a data directory.
 const (
-	CacheFile = "galera.cache"
-	ViewFile  = "gvwstate.dat"
+	GrastateFile = "grastate.dat"
+	CacheFile    = "galera.cache"
+	ViewFile     = "gvwstate.dat"
 )
 
 // Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
@@ -297,6 +297,7 @@ var (
 	DataMarks     = append(slices.Clone(databaseMarks), GrastateFile, CacheFile)
 )
 
+// ListDir returns the names in a directory, and an empty one after the last.
 func (r *Reader) ListDir(dir string) ([]string, error) {
 	text, err := r.run("ls", "-1A", dir)
 	return strings.Split(text, "\n"), err

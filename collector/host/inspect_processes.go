@@ -66,7 +66,7 @@ type process struct {
 	pid, name string
 	data      string // the --datadir of a state transfer script, or the directory of a lock
 	holder    Holder // of that lock
-	leads     bool   // that holder only shows itself; see Lead
+	leads     bool   // that holder only shows itself; see LeadArgv
 	copies    bool   // that holder is a copy of the data, and has no lock
 	frozen    bool
 	recovers  bool

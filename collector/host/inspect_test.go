@@ -13,11 +13,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func fakeHost(t *testing.T, script string) transport.Transport {
 	return transport.Transport{Prefix: hosttest.HostPrefix(t, script)}
@@ -151,7 +155,7 @@ func TestConflictingDataDirectoriesAreUnknown(t *testing.T) {
 
 func TestAHostOutOfReachIsAskedOnce(t *testing.T) {
 	count := t.TempDir() + "/asked"
-	s, err := Inspect(t.Context(), transport.Transport{Prefix: hosttest.SshPrefix(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255")}, "db1", Facts{Flavour: model.FlavourMariaDB})
+	s, err := Inspect(t.Context(), transport.Transport{Prefix: hosttest.SSHPrefix(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255")}, "db1", Facts{Flavour: model.FlavourMariaDB})
 	if transport.KindOf(err) != transport.Unreachable || s.Server.Known() || s.Grastate.Known() || s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
 		t.Errorf("%+v %v", s, err)
 	}

@@ -22,6 +22,7 @@ type listedFile struct {
 	modified string
 }
 
+// ListCommand returns the command that lists all files below some paths, as a user or else as root.
 func ListCommand(as string, paths ...string) transport.Command {
 	const format = `%s:%Ts:%p\n`
 	return transport.ReadingAs(as, slices.Concat([]string{"find"}, paths, []string{"-not", "-type", "d", "-printf", format})...)

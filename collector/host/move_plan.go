@@ -27,19 +27,20 @@ var (
 
 // MovePlan sorts the entries of a data directory.
 type MovePlan struct {
+	// Renamed and Copied are the entries that go to the copy in either way.
 	Renamed, Copied []string
 	// Resumes is the copy that an earlier move has begun to fill, or "".
 	Resumes  string
 	complete bool // that move has ended
 }
 
-// Movable reports whether Move can keep the data.
+// Movable reports whether a move can keep the data.
 func (d *Data) Movable() bool { return len(d.MovePlan.Renamed) > 0 && d.Reusable == "" }
 
-// Moved reports whether an earlier Move has taken the data, or a part of it.
+// Moved reports whether an earlier move has taken the data, or a part of it.
 func (d *Data) Moved() bool { return d.MovePlan.Resumes != "" }
 
-// MovePath returns where Move puts the data.
+// MovePath returns where a move puts the data.
 func (d *Data) MovePath(stamp string) string { return cmp.Or(d.MovePlan.Resumes, d.CopyPath(stamp)) }
 
 // mayMove reports whether a rename is possible, and leaves a directory in which the server can start.

@@ -19,7 +19,7 @@ import (
 // sudoersText returns the documented sudoers file.
 func sudoersText(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/reference/host-commands.md")
+	text, err := os.ReadFile("../../../docs/reference/host-commands.md")
 	if err != nil {
 		t.Fatal(err)
 	}

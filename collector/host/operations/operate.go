@@ -54,13 +54,7 @@ func (s *Service) Do(ctx context.Context, w transport.Transport, name string, op
 		}
 		d.Output, err = way.Run(ctx, at, c)
 		done = append(done, d)
-		if step.optional && (transport.KindOf(err) == transport.Denied || transport.KindOf(err) == transport.Failed) {
-			continue
-		}
-		if err != nil && op == Hold {
-			return done, withDoctorHint(err)
-		}
-		if err != nil {
+		if err := step.judge(op, err); err != nil {
 			return done, err
 		}
 	}
@@ -69,6 +63,17 @@ func (s *Service) Do(ctx context.Context, w transport.Transport, name string, op
 		return done, confirmHold(ctx, w, name, facts)
 	}
 	return done, s.awaitServer(ctx, w, name, op, facts)
+}
+
+// judge returns the error with which a step ends its operation, or nil if that goes on.
+func (s *Step) judge(op Operation, err error) error {
+	if kind := transport.KindOf(err); s.optional && (kind == transport.Denied || kind == transport.Failed) {
+		return nil
+	}
+	if op == Hold {
+		return withDoctorHint(err)
+	}
+	return err
 }
 
 // withDoctorHint says where to get the rule for a command that sudo has refused. Other errors stay as they are.

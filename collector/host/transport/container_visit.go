@@ -26,7 +26,7 @@ type Engine struct {
 	name    string    // of the container
 }
 
-// Engine returns nil unless commands run through docker exec or podman exec.
+// Engine returns the runtime of a node's container, or nil unless commands run through docker exec or podman exec.
 func (w Transport) Engine(name string) *Engine {
 	runtime, target := w.container()
 	first := slices.IndexFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "docker" || path.Base(word) == "podman" })
@@ -63,6 +63,7 @@ func (e *Engine) Detach(ctx context.Context, c *container.Container, command Com
 	return err
 }
 
+// Run returns what a verb of the runtime prints. The verb must change nothing.
 func (e *Engine) Run(ctx context.Context, words ...string) ([]byte, error) {
 	out, err := e.way.Run(ctx, e.at, Command{Argv: e.argv(words...), OnlyReads: true, runtime: true})
 	if err != nil {
@@ -71,6 +72,7 @@ func (e *Engine) Run(ctx context.Context, words ...string) ([]byte, error) {
 	return out.Stdout, nil
 }
 
+// Inspect asks the runtime about the container as it is now.
 func (e *Engine) Inspect(ctx context.Context) (*container.Container, error) {
 	text, err := e.Run(ctx, "container", "inspect", e.name)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lazy"
 )
 
-// AllowsResidents returns why the transport cannot keep a process beside a server, or nil.
+// AllowsResidents fails if the transport cannot keep a process beside a server.
 func (w Transport) AllowsResidents() error {
 	switch {
 	case w.Through != nil:

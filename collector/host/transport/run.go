@@ -37,16 +37,20 @@ type Command struct {
 	// OnLine, if set, receives each sanitised line of output as it arrives, from one goroutine at a time.
 	OnLine func(string)
 
-	Stdout  io.Writer            // if set, it gets all the output, of which none is kept
-	runtime bool                 // Argv is a command line of docker or podman
-	Stopped *container.Container // if set, it runs in a helper for this one, even if that was started meanwhile
-	Volume  string               // NAME:PATH of one more volume for the helper
+	// Stdout, if set, gets all the output, of which none is kept.
+	Stdout io.Writer
+	// Stopped, if set, makes it run in a helper for this container, even if that was started meanwhile.
+	Stopped *container.Container
+	// Volume is NAME:PATH of one more volume for the helper.
+	Volume string
+
+	runtime bool // Argv is a command line of docker or podman
 }
 
 // Reading returns a command that changes nothing.
 func Reading(argv ...string) Command { return Command{Argv: argv, OnlyReads: true} }
 
-// ReadingAs is like reading, for files in a directory of that user.
+// ReadingAs is like Reading, for files in a directory of that user.
 func ReadingAs(user string, argv ...string) Command {
 	return Command{Argv: argv, As: user, OnlyReads: true}
 }

@@ -13,13 +13,17 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var local = Transport{Prefix: []string{}}
 
 func fakeSSH(t *testing.T, script string) Transport {
-	return Transport{Prefix: hosttest.SshPrefix(t, script)}
+	return Transport{Prefix: hosttest.SSHPrefix(t, script)}
 }
 
 func TestACommandGivesWhatItPrintedAndItsLinesAsTheyCome(t *testing.T) {

@@ -231,6 +231,7 @@ func isAlphanumeric(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
 }
 
+// NamesHost reports whether a word has the placeholder {host}.
 func NamesHost(word string) bool { return strings.Contains(word, hostMark) }
 
 // AdmitsChange is for a command that names a host without going through the transport.

@@ -1,3 +1,5 @@
+// Package hosttest has the fake hosts that the tests of collector/host and its subpackages share. It returns prefixes
+// and not transports, so that the tests inside package transport can import it too.
 package hosttest
 
 import (
@@ -11,8 +13,8 @@ import (
 // RefuseFrames is what a forced command does that allows no shell.
 const RefuseFrames = `case "$*" in *"sh -c 'LC_ALL=C "*) exit 1;; esac`
 
-// SshPrefix returns a prefix whose ssh is the given script.
-func SshPrefix(t *testing.T, script string) []string {
+// SSHPrefix returns a prefix whose ssh is the given script.
+func SSHPrefix(t *testing.T, script string) []string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "ssh")
 	script = "#!/bin/sh\n" + RefuseFrames + "\n" + script
@@ -33,7 +35,7 @@ func Shorten(t *testing.T, delay *time.Duration, to time.Duration) {
 func HostPrefix(t *testing.T, script string) []string {
 	t.Helper()
 	// Past the host's name, $* is the command as the login shell reads it.
-	return SshPrefix(t, "shift\neval \"set -- $*\"\n"+script)
+	return SSHPrefix(t, "shift\neval \"set -- $*\"\n"+script)
 }
 
 // LoopbackPrefix joins its arguments for a local shell, as ssh would, and counts logins. The script more runs at each

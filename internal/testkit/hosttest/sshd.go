@@ -55,7 +55,7 @@ func StartSSHD(t *testing.T) *SSHD {
 	s.Write("known_hosts", fmt.Sprintf("[127.0.0.1]:%s %s %s", s.Port, pub[0], pub[1]))
 	s.Write("nobody_known")
 	var said bytes.Buffer
-	d := exec.Command(program, "-D", "-e", "-f", s.Dir+"/sshd_config")
+	d := exec.Command(program, "-D", "-e", "-f", s.Dir+"/sshd_config") //nolint:noctx // the cleanup ends it, gently
 	d.Stderr = &said
 	if err := d.Start(); err != nil {
 		t.Fatal(err)
