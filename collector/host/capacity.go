@@ -52,7 +52,8 @@ func (r *Reader) sstEncryption() Part[SSTEncryption] {
 	if r.facts.Flavour == model.FlavourMariaDB {
 		server = "--mysqld" // all groups that the server reads
 	}
-	text, err := r.run(WithDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &r.facts)...)
+	argv := []string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}
+	text, err := r.run(WithDefaults(argv, &r.facts)...)
 	if err != nil {
 		return unknownErr[SSTEncryption](err)
 	}

@@ -14,7 +14,9 @@ import (
 const certificateBlock = "-----BEGIN.CERTIFICATE-----[^-]+-----END.CERTIFICATE-----"
 
 // ReadCertificates returns the certificates in a file on a host. Nothing else in the file leaves the host.
-func ReadCertificates(ctx context.Context, w transport.Transport, name string, facts Facts, file string) Part[[]*x509.Certificate] {
+func ReadCertificates(
+	ctx context.Context, w transport.Transport, name string, facts Facts, file string,
+) Part[[]*x509.Certificate] {
 	if file != "" && !path.IsAbs(file) && facts.DataDir != "" { // the server works in its data directory
 		file = path.Join(facts.DataDir, file)
 	}
@@ -34,9 +36,13 @@ func ReadCertificates(ctx context.Context, w transport.Transport, name string, f
 }
 
 // Presented returns the certificates that a group port presents to a host.
-func Presented(ctx context.Context, w transport.Transport, name string, facts Facts, endpoint string) ([]*x509.Certificate, error) {
-	out, err := w.Run(ctx, name, transport.ReadingAs(facts.Account(), "openssl", "s_client", "-showcerts", "-connect", endpoint))
-	if out == nil || err != nil && transport.KindOf(err) != transport.Failed { // the handshake itself fails, for want of a client certificate
+func Presented(
+	ctx context.Context, w transport.Transport, name string, facts Facts, endpoint string,
+) ([]*x509.Certificate, error) {
+	c := transport.ReadingAs(facts.Account(), "openssl", "s_client", "-showcerts", "-connect", endpoint)
+	out, err := w.Run(ctx, name, c)
+	// The handshake itself fails, for want of a client certificate.
+	if out == nil || err != nil && transport.KindOf(err) != transport.Failed {
 		return nil, err
 	}
 	return grouptls.Parse(out.Stdout)

@@ -81,7 +81,8 @@ func (r *Reader) otherServer(e *transport.Engine, names []string) string {
 		runs := slices.ContainsFunc(strings.Fields(string(table)), func(word string) bool {
 			return slices.Contains(serverNames, path.Base(word))
 		})
-		if runs || err != nil && transport.KindOf(err) != transport.ContainerStopped && transport.KindOf(err) != transport.Unreachable {
+		kind := transport.KindOf(err)
+		if runs || (err != nil && kind != transport.ContainerStopped && kind != transport.Unreachable) {
 			return "the container " + name + " has the volume of its data, and may run a server on it"
 		}
 	}

@@ -39,7 +39,8 @@ func TestTheLogOfAStoppedContainerIsReadFromItsRuntime(t *testing.T) {
 }
 
 func TestALogFileThatLeadsToTheOutputIsNotRead(t *testing.T) {
-	way := transport.Transport{Prefix: hosttest.DockerPrefix(t, `case "$*" in *readlink*/link.log) echo /dev/stdout;; *) exit 1;; esac`)}
+	way := transport.Transport{Prefix: hosttest.DockerPrefix(t,
+		`case "$*" in *readlink*/link.log) echo /dev/stdout;; *) exit 1;; esac`)}
 	r := &Reader{ctx: t.Context(), transport: way, host: "db1"}
 	for file, want := range map[string]bool{"/link.log": true, "/dev/stderr": true, "/plain.log": false} {
 		if r.isOutput(file) != want {
@@ -50,7 +51,8 @@ func TestALogFileThatLeadsToTheOutputIsNotRead(t *testing.T) {
 
 func TestAContainerThatStartsAgainWhileItIsReadIsNotAnotherServer(t *testing.T) {
 	hosttest.Shorten(t, &retryPause, 0)
-	way := transport.Transport{Prefix: hosttest.DockerPrefix(t, `case $1 in container) `+hosttest.Looping("exited")+`;; ps) echo db1;; top) echo mariadbd;; *) exit 1;; esac`)}
+	way := transport.Transport{Prefix: hosttest.DockerPrefix(t,
+		`case $1 in container) `+hosttest.Looping("exited")+`;; ps) echo db1;; top) echo mariadbd;; *) exit 1;; esac`)}
 	r := &Reader{ctx: t.Context(), transport: way, host: "db1"}
 	server, _ := r.Processes(known(DataDir{Path: "/var/lib/mysql"}))
 	if !server.Known() || !server.Value.Running || !server.Value.Loops {

@@ -50,7 +50,8 @@ func (r *Reader) builtInDataDir() Part[DataDir] {
 
 func (r *Reader) askDataDir() string {
 	for _, printer := range printers[r.facts.Flavour] {
-		c := transport.Command{Argv: append([]string{printer[0]}, printDefaults...), OnlyReads: true, AnyUser: true, Stopped: r.stopped}
+		argv := append([]string{printer[0]}, printDefaults...)
+		c := transport.Command{Argv: argv, OnlyReads: true, AnyUser: true, Stopped: r.stopped}
 		out, _ := r.transport.Run(r.ctx, r.host, c) // it fails if it may not enter the directory, but prints it
 		if found := printedDataDir.FindSubmatch(cmp.Or(out, &transport.Output{}).Stdout); found != nil {
 			return cleanPath(string(found[1]))

@@ -80,7 +80,10 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 			e.Faults = r.validate()
 		}
 		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
-			return unknownErr[Effective](&transport.Error{Host: name, Kind: transport.Failed, Command: transport.Line(argv), Text: "the server printed neither its options nor any error"})
+			return unknownErr[Effective](&transport.Error{
+				Host: name, Kind: transport.Failed, Command: transport.Line(argv),
+				Text: "the server printed neither its options nor any error",
+			})
 		}
 		maps.Copy(e.Values, r.unprinted())
 		return known(e)

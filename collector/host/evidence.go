@@ -17,7 +17,9 @@ import (
 
 // ReadEvidence is ReadHistory with what else may explain a failed start or transfer. absent says that the node is down
 // or joining; of the others, only the disk is read beside the log. The evidence is nil only if the host cannot be reached.
-func ReadEvidence(ctx context.Context, w transport.Transport, name string, facts Facts, absent bool) (*History, *errorlog.Host, error) {
+func ReadEvidence(
+	ctx context.Context, w transport.Transport, name string, facts Facts, absent bool,
+) (*History, *errorlog.Host, error) {
 	w = w.Visiting()
 	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	// The log has a reader of its own, which goes on after a refusal.

@@ -34,15 +34,21 @@ const (
 )
 
 func TestTheErrorThatKeptAServerFromStartingIsFound(t *testing.T) {
+	const (
+		unknown = "/usr/sbin/mariadbd: unknown variable 'innodb_buffer_pol_size=1G'"
+		gcomm   = "WSREP: failed to open gcomm backend connection: "
+	)
+	alone := Failure{"2026-12-22 18:35:37", gcomm + "110: failed to reach primary view", model.CauseAlone}
 	for log, want := range map[string]Failure{
-		wrongOwner:                        {"2026-12-22 18:32:11", "InnoDB: The data file './ibdata1' must be writable", errorlog.CauseOwner},
-		misspelled:                        {"2026-12-22 18:34:35", "/usr/sbin/mariadbd: unknown variable 'innodb_buffer_pol_size=1G'", model.CauseOptions},
-		taken:                             {"2026-12-22 18:33:07", "WSREP: failed to open gcomm backend connection: 98: Failed to listen: bind: Address already in use", errorlog.CausePort},
-		lonely:                            {"2026-12-22 18:35:37", "WSREP: failed to open gcomm backend connection: 110: failed to reach primary view", model.CauseAlone},
-		mysqlSays:                         {"2026-12-22 18:35:36", "The innodb_system data file 'ibdata1' must be writable", errorlog.CauseOwner},
+		wrongOwner: {"2026-12-22 18:32:11", "InnoDB: The data file './ibdata1' must be writable", errorlog.CauseOwner},
+		misspelled: {"2026-12-22 18:34:35", unknown, errorlog.CauseOptions},
+		taken:      {"2026-12-22 18:33:07", gcomm + "98: Failed to listen: bind: Address already in use", errorlog.CausePort},
+		mysqlSays:  {"2026-12-22 18:35:36", "The innodb_system data file 'ibdata1' must be writable", errorlog.CauseOwner},
+
+		lonely:                            alone,
 		wrongOwner + starts:               {},
 		misspelled + starts + stops:       {},
-		wrongOwner + "\n" + lonely:        {"2026-12-22 18:35:37", "WSREP: failed to open gcomm backend connection: 110: failed to reach primary view", model.CauseAlone},
+		wrongOwner + "\n" + lonely:        alone,
 		"no stamps, [ERROR] nothing else": {},
 		"":                                {},
 	} {

@@ -66,7 +66,8 @@ func Follow(ctx context.Context, w transport.Transport, name string, facts Facts
 	case kind == "journal":
 		f.Source = "the journal of " + source
 		f.tail = func(ctx context.Context, lines int) (*transport.Output, error) {
-			return w.Run(ctx, name, transport.Reading("journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(lines), "-u", source))
+			c := transport.Reading("journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(lines), "-u", source)
+			return w.Run(ctx, name, c)
 		}
 	default:
 		f.sizes, f.byLines = followBytes, false

@@ -125,7 +125,8 @@ func TestFollowingAStoppedContainerOrdersItsTwoStreams(t *testing.T) {
 	}
 	out, g := &growingLog{t: t, path: dir + "/out"}, &growingLog{t: t, path: dir + "/err"}
 	var err error
-	if g.follower, err = Follow(t.Context(), transport.Transport{Prefix: []string{dir + "/docker", "exec", "{host}"}}, "db1", Facts{}); err != nil {
+	if g.follower, err = Follow(t.Context(), transport.Transport{Prefix: []string{dir + "/docker", "exec", "{host}"}},
+		"db1", Facts{}); err != nil {
 		t.Fatal(err)
 	}
 	g.expect(g.write("2026-11-23T12:00:00.1Z one\n")+out.write("2026-11-23T12:00:00.15Z two\n"), Unbroken)

@@ -51,10 +51,12 @@ func TestTheHistoryOfANodeIsReadFromItsLogsAndThoseRotatedAway(t *testing.T) {
 	if err := os.Remove(file); err != nil {
 		t.Fatal(err)
 	}
-	if h, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: file}); err != nil || !strings.Contains(h.Text, "111111111111:2") {
+	if h, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "",
+		Facts{LogError: file}); err != nil || !strings.Contains(h.Text, "111111111111:2") {
 		t.Errorf("after the rotation, before the next start: %+v %v", h, err)
 	}
-	if _, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "", Facts{LogError: filepath.Join(dir, "none")}); err == nil {
+	if _, err := ReadHistory(t.Context(), transport.Transport{Prefix: []string{"env"}}, "",
+		Facts{LogError: filepath.Join(dir, "none")}); err == nil {
 		t.Error("a log that is not there was read")
 	}
 }

@@ -10,7 +10,6 @@ import (
 
 // HoldName names a hold: a drop-in that makes every start of the unit fail, whoever asks for it. It is not a mask,
 // which Puppet and Ansible undo, and not under /etc, where they purge what they do not know.
-
 const HoldName = "galeratop-hold"
 
 // HoldFile returns the path of a unit's hold.
@@ -54,7 +53,8 @@ func (r *Reader) Hold() (held, gap string) {
 
 // ShowDropIns returns the command that asks systemd which drop-ins of some units it has loaded.
 func ShowDropIns(units []string) transport.Command {
-	return transport.Reading(append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,DropInPaths"}, units...)...)
+	show := []string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,DropInPaths"}
+	return transport.Reading(slices.Concat(show, units)...)
 }
 
 // holdGap asks systemd which of some units it would start in spite of these files. It returns "" for none.

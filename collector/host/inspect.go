@@ -225,10 +225,13 @@ func (r *Reader) Exec(c transport.Command) (string, error) {
 	hangs := r.hangs(kind)
 	switch {
 	case err == nil && out.Truncated:
-		return "", &transport.Error{Host: r.host, Kind: transport.Failed, Command: transport.Line(c.Argv), Text: "output too long"}
+		return "", &transport.Error{
+			Host: r.host, Kind: transport.Failed, Command: transport.Line(c.Argv), Text: "output too long",
+		}
 	case err == nil:
 		return string(out.Stdout), nil
-	case kind == transport.NoTransport, kind == transport.Unreachable, kind == transport.ContainerStopped, kind == "", kind == transport.BadName && !r.transport.PerHost(), kind == transport.BadName && transport.CheckName(r.host) != "",
+	case kind == transport.NoTransport, kind == transport.Unreachable, kind == transport.ContainerStopped, kind == "",
+		kind == transport.BadName && !r.transport.PerHost(), kind == transport.BadName && transport.CheckName(r.host) != "",
 		kind == transport.Missing && r.prefixMissing(err), hangs:
 		r.giveUp(err)
 	}

@@ -288,7 +288,9 @@ func (s *State) Clearable() []string {
 
 // Clearable filters names against the only files that may ever be cleared.
 func Clearable(names []string) []string {
-	return slices.DeleteFunc(append(slices.Clone(leftovers), ViewFile), func(name string) bool { return name == transferDir || !slices.Contains(names, name) })
+	return slices.DeleteFunc(append(slices.Clone(leftovers), ViewFile), func(name string) bool {
+		return name == transferDir || !slices.Contains(names, name)
+	})
 }
 
 // These files identify a data directory. A server killed early in an SST has only the provider's.

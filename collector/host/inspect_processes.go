@@ -248,7 +248,10 @@ func (r *Reader) processList() ([]process, error) {
 	}
 	list, whole := parseProcesses(text)
 	if !whole {
-		return nil, &transport.Error{Host: r.host, Kind: transport.Denied, Command: transport.Line(processLists[0]), Text: "the processes of other users are hidden; put sudo -n at the end of host_command"}
+		return nil, &transport.Error{
+			Host: r.host, Kind: transport.Denied, Command: transport.Line(processLists[0]),
+			Text: "the processes of other users are hidden; put sudo -n at the end of host_command",
+		}
 	}
 	return list, nil
 }

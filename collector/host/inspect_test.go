@@ -155,14 +155,18 @@ func TestConflictingDataDirectoriesAreUnknown(t *testing.T) {
 
 func TestAHostOutOfReachIsAskedOnce(t *testing.T) {
 	count := t.TempDir() + "/asked"
-	s, err := Inspect(t.Context(), transport.Transport{Prefix: hosttest.SSHPrefix(t, "echo x >>"+count+"; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255")}, "db1", Facts{Flavour: model.FlavourMariaDB})
-	if transport.KindOf(err) != transport.Unreachable || s.Server.Known() || s.Grastate.Known() || s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
+	script := "echo x >>" + count + "; echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255"
+	way, facts := transport.Transport{Prefix: hosttest.SSHPrefix(t, script)}, Facts{Flavour: model.FlavourMariaDB}
+	s, err := Inspect(t.Context(), way, "db1", facts)
+	if transport.KindOf(err) != transport.Unreachable || s.Server.Known() || s.Grastate.Known() ||
+		s.Bootstraps.Known() || !strings.Contains(s.Disk.Unknown, "No route to host") {
 		t.Errorf("%+v %v", s, err)
 	}
 	if asked, err := os.ReadFile(count); err != nil || string(asked) != "x\n" {
 		t.Errorf("%q %v", asked, err)
 	}
-	if _, err := Inspect(t.Context(), transport.Transport{}, "db1", Facts{Flavour: model.FlavourMariaDB}); transport.KindOf(err) != transport.NoTransport {
+	if _, err := Inspect(t.Context(), transport.Transport{}, "db1",
+		facts); transport.KindOf(err) != transport.NoTransport {
 		t.Errorf("%v", err)
 	}
 }
@@ -282,15 +286,17 @@ func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, answers := range []int{0, 1} {
 			var asked atomic.Int32
-			way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: func(ctx context.Context, _ string, _ []string, _, _ io.Writer) (int, error) {
+			way := transport.Transport{Prefix: []string{"ssh", "{host}"}}
+			way.Through = func(ctx context.Context, _ string, _ []string, _, _ io.Writer) (int, error) {
 				if int(asked.Add(1)) <= answers {
 					return 0, nil
 				}
 				<-ctx.Done()
 				return 0, ctx.Err()
-			}}
+			}
 			s, err := Inspect(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"})
-			if alive := answers > 0; (err == nil) != alive || alive != (asked.Load() > 1) || s.Server.Known() || !alive && s.Took > transport.DefaultTimeout+time.Second {
+			if alive := answers > 0; (err == nil) != alive || alive != (asked.Load() > 1) || s.Server.Known() ||
+				!alive && s.Took > transport.DefaultTimeout+time.Second {
 				t.Errorf("%d answers: asked %d times in %v: %v, %q", answers, asked.Load(), s.Took, err, s.Server.Unknown)
 			}
 		}
@@ -323,7 +329,8 @@ func TestADataDirectoryWithAnAwkwardNameIsReadThroughARealSSHServer(t *testing.T
 	way := transport.Transport{Prefix: hosttest.StartSSHD(t).Prefix("id", "known_hosts")}
 	home := t.TempDir()
 	mark := filepath.Join(home, "mark")
-	for _, name := range []string{"it's $(touch " + strings.ReplaceAll(mark, "/", "%2f") + ") `id`; a", "x\"y\\z * ~ &", "-rf", "ä #1"} {
+	quoting := "it's $(touch " + strings.ReplaceAll(mark, "/", "%2f") + ") `id`; a"
+	for _, name := range []string{quoting, "x\"y\\z * ~ &", "-rf", "ä #1"} {
 		dir := filepath.Join(home, name)
 		if err := os.Mkdir(dir, 0o700); err != nil {
 			t.Fatal(err)
@@ -331,8 +338,10 @@ func TestADataDirectoryWithAnAwkwardNameIsReadThroughARealSSHServer(t *testing.T
 		if err := os.WriteFile(filepath.Join(dir, "grastate.dat"), []byte(stopped), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		state, err := Inspect(t.Context(), way, hosttest.Loopback, Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
-		if err != nil || state.Grastate.Value == nil || state.Grastate.Value.Seqno != 1204 || state.Disk.Value.Size <= 0 || !slices.Equal(state.Log.Value.Lines, strings.Split(strings.TrimSpace(stopped), "\n")) {
+		state, err := Inspect(t.Context(), way, hosttest.Loopback,
+			Facts{Flavour: model.FlavourMariaDB, DataDir: dir, LogError: "grastate.dat", DefaultsFile: "/dev/null"})
+		if err != nil || state.Grastate.Value == nil || state.Grastate.Value.Seqno != 1204 || state.Disk.Value.Size <= 0 ||
+			!slices.Equal(state.Log.Value.Lines, strings.Split(strings.TrimSpace(stopped), "\n")) {
 			t.Errorf("%q: %+v %v", name, state, err)
 		}
 	}
@@ -361,7 +370,8 @@ func TestARefusalOfSudoIsNeverAFact(t *testing.T) {
 	} {
 		way := fakeHost(t, "echo '"+said+"' >&2; exit 1")
 		_, err := way.Run(t.Context(), "db1", transport.Reading("test"))
-		if exists := Exists(t.Context(), way, "db1", "/x"); transport.KindOf(err) != want || exists.Known() != (want == transport.Failed) {
+		if exists := Exists(t.Context(), way, "db1", "/x"); transport.KindOf(err) != want ||
+			exists.Known() != (want == transport.Failed) {
 			t.Errorf("%q: %s, %+v", said, transport.KindOf(err), exists)
 		}
 	}

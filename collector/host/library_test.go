@@ -21,7 +21,10 @@ func TestALibraryThatDoesNotTellItsVersionIsUnknown(t *testing.T) {
 		}
 	}
 	// A transport that cannot pass the grep pattern remains usable for other commands.
-	r := Reader{ctx: t.Context(), transport: transport.Transport{Prefix: []string{"/opt/wrapper"}}, facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"}}
+	r := Reader{
+		ctx: t.Context(), transport: transport.Transport{Prefix: []string{"/opt/wrapper"}},
+		facts: Facts{Provider: "/usr/lib/galera/libgalera_smm.so"},
+	}
 	if l := r.library(known(Options{})); !strings.Contains(l.Unknown, "is not safe") || r.fatalErr() != nil {
 		t.Errorf("%q %v", l.Unknown, r.fatalErr())
 	}

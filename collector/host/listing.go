@@ -25,7 +25,8 @@ type listedFile struct {
 // ListCommand returns the command that lists all files below some paths, as a user or else as root.
 func ListCommand(as string, paths ...string) transport.Command {
 	const format = `%s:%Ts:%p\n`
-	return transport.ReadingAs(as, slices.Concat([]string{"find"}, paths, []string{"-not", "-type", "d", "-printf", format})...)
+	return transport.ReadingAs(as,
+		slices.Concat([]string{"find"}, paths, []string{"-not", "-type", "d", "-printf", format})...)
 }
 
 // list returns the files below some paths, without a prefix.

@@ -65,7 +65,8 @@ func (r *Reader) pacemakerStatus() (PacemakerStatus, error) {
 // storedServerResource reports whether Pacemaker's configuration on disk has a resource that starts a server.
 func (r *Reader) storedServerResource() Part[bool] {
 	_, err := r.run("grep", "-qE", "type=.("+pacemakerAgents+")[^-_a-z]", storedCIB)
-	if e, ok := errors.AsType[*transport.Error](err); ok && e.Kind == transport.Failed && (e.Exit == 1 || strings.Contains(e.Text, "No such file")) {
+	if e, ok := errors.AsType[*transport.Error](err); ok && e.Kind == transport.Failed &&
+		(e.Exit == 1 || strings.Contains(e.Text, "No such file")) {
 		return known(false)
 	}
 	if err != nil {

@@ -69,7 +69,9 @@ func (r *Reader) runPartly(argv ...string) (string, error) {
 	case err != nil && (transport.KindOf(err) != transport.Failed || out == nil || len(out.Stdout) == 0):
 		return "", err
 	case out.Truncated:
-		return "", &transport.Error{Host: r.host, Kind: transport.Failed, Command: transport.Line(argv), Text: "output too long"}
+		return "", &transport.Error{
+			Host: r.host, Kind: transport.Failed, Command: transport.Line(argv), Text: "output too long",
+		}
 	}
 	return string(out.Stdout), nil
 }

@@ -17,7 +17,8 @@ func (r *Reader) notes(dir string, names []string) []hostnotes.Note {
 	if !slices.Contains(names, hostnotes.File) {
 		return nil
 	}
-	text, _ := r.asServer("tail", "-c", NotesBytes, path.Join(dir, hostnotes.File)) // doctor names the rule that is missing
+	// doctor names the rule that is missing
+	text, _ := r.asServer("tail", "-c", NotesBytes, path.Join(dir, hostnotes.File))
 	return hostnotes.Parse(text)
 }
 

@@ -19,7 +19,9 @@ func TestOnlyLinesThatBootstrapAreLocated(t *testing.T) {
 		_, err := io.WriteString(stdout, found)
 		return 2, err // some of the paths are always missing
 	}
-	r := Reader{ctx: t.Context(), transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: grep}, host: "db1"}
+	r := Reader{
+		ctx: t.Context(), transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: grep}, host: "db1",
+	}
 	for address, want := range map[string][]string{"gcomm://": {"/etc/mysql/b.cnf:12"}, "gcomm://db1": nil, "": nil} {
 		options := known(Options{Values: map[string]string{"wsrep_cluster_address": address}})
 		if got := r.emptyAddresses(options); !slices.Equal(got, want) {
@@ -52,7 +54,8 @@ func TestTheSegmentIsReadFromTheOptionFiles(t *testing.T) {
 }
 
 func TestOnlyPathsAreKeptOfTheProviderOptions(t *testing.T) {
-	if got := ParseOptions("--wsrep_provider_options=some.key=hunter2; gcache.name = x")["wsrep_provider_options"]; got != "gcache.name=x" {
+	values := ParseOptions("--wsrep_provider_options=some.key=hunter2; gcache.name = x")
+	if got := values["wsrep_provider_options"]; got != "gcache.name=x" {
 		t.Error(got)
 	}
 }

@@ -39,7 +39,8 @@ func ReadTransfer(ctx context.Context, w transport.Transport, name string, facts
 	if facts.Flavour == model.FlavourMariaDB {
 		server = "--mysqld" // all groups that the server reads
 	}
-	text, err := r.run(WithDefaults([]string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}, &facts)...)
+	argv := []string{"my_print_defaults", "{defaults}", server, "sst", "xtrabackup", "mariabackup"}
+	text, err := r.run(WithDefaults(argv, &facts)...)
 	if err != nil {
 		return unknownErr[Transfer](err)
 	}

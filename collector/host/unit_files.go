@@ -31,7 +31,8 @@ func (r *Reader) withoutUnit() Part[Unit] {
 func (r *Reader) environmentFile(env *environment, file string) error {
 	dir, pattern := path.Split(cleanPath(file))
 	if dir == "" || strings.ContainsAny(dir, "*?[") {
-		return &transport.Error{Host: r.host, Kind: transport.BadName, Text: "the unit reads its environment from " + transport.Quote(file) + ", which cannot be followed"}
+		why := "the unit reads its environment from " + transport.Quote(file) + ", which cannot be followed"
+		return &transport.Error{Host: r.host, Kind: transport.BadName, Text: why}
 	}
 	names, err := r.run("ls", "-1", path.Clean(dir))
 	if transport.KindOf(err) == transport.Failed {

@@ -21,9 +21,12 @@ const (
 
 // showState asks systemd for the state of a flavour's units, and of a configured one. Any user may do that, so it needs no
 // rule in sudoers. Without D-Bus only root may, and gets the short list.
-func showState(ctx context.Context, w transport.Transport, name string, flavour model.Flavour, own string) (*transport.Output, error) {
+func showState(
+	ctx context.Context, w transport.Transport, name string, flavour model.Flavour, own string,
+) (*transport.Output, error) {
 	show := func(properties string) transport.Command {
-		return transport.Reading(slices.Concat([]string{"systemctl", "show", "--no-pager", properties, BootstrapUnit}, UnitNames[flavour])...)
+		argv := []string{"systemctl", "show", "--no-pager", properties, BootstrapUnit}
+		return transport.Reading(slices.Concat(argv, UnitNames[flavour])...)
 	}
 	full := show(fullState)
 	if IsUnitName(own) {

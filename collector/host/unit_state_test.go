@@ -27,12 +27,16 @@ func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 		state         model.OutageState
 		cause, quote  string
 	}{
-		"stopped":       {hosttest.UnitIs("inactive", "dead", "signal"), limit, model.OutageEnded, "", ""},
-		"between two":   {hosttest.UnitIs("activating", "auto-restart", "signal"), "", model.OutageStarting, "auto-restart", ""},
+		"stopped": {hosttest.UnitIs("inactive", "dead", "signal"), limit, model.OutageEnded, "", ""},
+		"between two": {
+			hosttest.UnitIs("activating", "auto-restart", "signal"), "", model.OutageStarting, "auto-restart", "",
+		},
 		"before":        {hosttest.UnitIs("activating", "start-pre", "success"), "", model.OutageStarting, "activating", ""},
 		"the limit":     {hosttest.UnitIs("failed", "failed", "start-limit-hit"), "", model.OutageFailed, "start-limit", ""},
 		"after crashes": {hosttest.UnitIs("failed", "failed", "signal"), limit, model.OutageFailed, "start-limit", ""},
-		"an old limit":  {hosttest.UnitIs("failed", "failed", "signal"), limit + "Starting mariadb.service...\n", model.OutageEnded, "", ""},
+		"an old limit": {
+			hosttest.UnitIs("failed", "failed", "signal"), limit + "Starting mariadb.service...\n", model.OutageEnded, "", "",
+		},
 		"too long": {
 			hosttest.UnitIs("failed", "failed", "timeout") + execLine("ExecStartPre", "no", "code=killed ; status=15/TERM"), "",
 			model.OutageFailed, "start-timeout", "",

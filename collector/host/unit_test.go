@@ -89,7 +89,7 @@ func TestWhatCannotBeFollowedIsUnknown(t *testing.T) {
 		"option files elsewhere":    {"Environment=\\n", `Environment=MYSQL_HOME=/opt/shop\n`},
 		"a pattern for directories": {"/run/mariadb-wsrep-new-cluster", "/etc/*/env"},
 	} {
-		r := Reader{ctx: t.Context(), transport: unitHost(t, "/run/x", "", c.old, c.with), host: "db1", facts: Facts{Flavour: model.FlavourMariaDB}}
+		r := NewReader(t.Context(), unitHost(t, "/run/x", "", c.old, c.with), "db1", Facts{Flavour: model.FlavourMariaDB})
 		if f := r.bootstraps(known(Options{}), r.unit(), known(DataDir{})); f.Known() {
 			t.Errorf("%s: %+v", name, f)
 		}

@@ -37,7 +37,8 @@ func Installed(ctx context.Context, w transport.Transport, name string) (Version
 		if first == nil {
 			first = err
 		}
-		if transport.KindOf(err) != transport.Missing && !transport.RefusedToRun(err) { // sudo refuses a program without a rule, also if it is missing
+		// sudo refuses a program without a rule, also if it is missing
+		if transport.KindOf(err) != transport.Missing && !transport.RefusedToRun(err) {
 			break
 		}
 	}

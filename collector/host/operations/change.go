@@ -45,8 +45,9 @@ const changeTimeout = 30 * time.Second
 // MarkSafe sets safe_to_bootstrap to 1. This is atomic: sed writes a new file with the same owner, mode and SELinux
 // label, then renames it.
 func MarkSafe(d *host.Data) Change {
+	file := path.Join(d.Dir, host.GrastateFile)
 	return Change{
-		Argv: []string{"sed", "-i", "-e", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", path.Join(d.Dir, host.GrastateFile)},
+		Argv: []string{"sed", "-i", "-e", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", file},
 		dir:  d.Dir, files: []string{host.GrastateFile}, limit: changeTimeout, followsLinks: true, marks: true,
 	}
 }
@@ -104,7 +105,9 @@ func (c *Change) Line() string { return transport.Line(c.Argv) }
 // Apply makes the change after rechecking that the server is stopped, no transfer is running, the directory is the
 // planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error
 // without Begun, nothing has changed.
-func (c *Change) Apply(ctx context.Context, w transport.Transport, name string, facts host.Facts, line func(string)) error {
+func (c *Change) Apply(
+	ctx context.Context, w transport.Transport, name string, facts host.Facts, line func(string),
+) error {
 	r := newTarget(ctx, w.Visiting(), name, facts)
 	stopped, err := c.checkStopped(r)
 	if err != nil {
@@ -147,7 +150,8 @@ func (c *Change) verifyMark(r *target) error {
 	}
 	return &transport.Error{
 		Host: r.host, Kind: transport.Failed, Code: "not-marked", Command: c.Line(), Begun: true,
-		Text: "Galera still reads safe_to_bootstrap as 0: remove the blanks before that word in " + path.Join(c.dir, host.GrastateFile),
+		Text: "Galera still reads safe_to_bootstrap as 0: remove the blanks before that word in " +
+			path.Join(c.dir, host.GrastateFile),
 	}
 }
 
@@ -209,8 +213,10 @@ func (c *Change) checkFiles(r *target) error {
 		return nil
 	}
 	// The files to be changed do not count as proof that this is a data directory.
-	if !slices.ContainsFunc(host.DataMarks, func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }) {
-		return r.refuse("not-data", c.dir+" does not look like a server's data: it has none of "+strings.Join(host.DataMarks, ", "))
+	proves := func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }
+	if !slices.ContainsFunc(host.DataMarks, proves) {
+		return r.refuse("not-data", c.dir+" does not look like a server's data: it has none of "+
+			strings.Join(host.DataMarks, ", "))
 	}
 	for _, file := range c.files {
 		if !slices.Contains(names, file) {

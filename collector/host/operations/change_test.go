@@ -64,7 +64,7 @@ func (d *disk) read(name string) string {
 }
 
 func (d *disk) way() transport.Transport {
-	return transport.Transport{Prefix: []string{}, Through: func(ctx context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
+	run := func(ctx context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
 		d.mutex.Lock() // Inspect runs commands concurrently
 		d.ran = append(d.ran, transport.Line(argv))
 		d.mutex.Unlock()
@@ -93,7 +93,8 @@ func (d *disk) way() transport.Transport {
 			return exit.ExitCode(), nil
 		}
 		return 0, err
-	}}
+	}
+	return transport.Transport{Prefix: []string{}, Through: run}
 }
 
 func (d *disk) facts() host.Facts {
@@ -166,7 +167,8 @@ func TestTheStateIsSetAsideOnce(t *testing.T) {
 		t.Error(err)
 	}
 	d.write("grastate.dat", "another")
-	if err := d.apply(MoveStateAside(&data, "now")); !refusedFor(err, "target-exists") || d.read("grastate.dat") != "another" {
+	if err := d.apply(MoveStateAside(&data, "now")); !refusedFor(err, "target-exists") ||
+		d.read("grastate.dat") != "another" {
 		t.Error(err)
 	}
 }
@@ -227,6 +229,9 @@ func TestOnlyKnownLeftoversAreRemoved(t *testing.T) {
 
 func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
 	mark := func(d *disk) Change { data := host.Data{Dir: d.dir}; return MarkSafe(&data) }
+	markIn := func(dir string) func(*disk) Change {
+		return func(*disk) Change { return MarkSafe(&host.Data{Dir: dir}) }
+	}
 	for name, c := range map[string]struct {
 		spoil  func(d *disk)
 		change func(d *disk) Change
@@ -249,11 +254,11 @@ func TestNothingIsChangedWhereItIsNotCertain(t *testing.T) {
 			hosttest.Must(d.t, os.Remove(filepath.Join(d.dir, "mysql")))
 		}, mark, "not-data"},
 		"another directory by now": {func(d *disk) { d.datadir = "/var/tmp/elsewhere" }, mark, "data-moved: /var/tmp/elsewhere"},
-		"a system directory":       {func(*disk) {}, func(*disk) Change { data := host.Data{Dir: "/var/lib"}; return MarkSafe(&data) }, "unsafe-dir: /var/lib"},
-		"a path with a way up":     {func(*disk) {}, func(*disk) Change { data := host.Data{Dir: "/var/lib/../mysql"}; return MarkSafe(&data) }, "unsafe-dir"},
-		"a path with a blank":      {func(*disk) {}, func(*disk) Change { data := host.Data{Dir: "/var/lib/my sql"}; return MarkSafe(&data) }, "unsafe-dir"},
-		"a path that is an option": {func(*disk) {}, func(*disk) Change { data := host.Data{Dir: "/srv/-rf"}; return MarkSafe(&data) }, "unsafe-dir"},
-		"the root":                 {func(*disk) {}, func(*disk) Change { data := host.Data{Dir: "/"}; return MarkSafe(&data) }, "unsafe-dir"},
+		"a system directory":       {func(*disk) {}, markIn("/var/lib"), "unsafe-dir: /var/lib"},
+		"a path with a way up":     {func(*disk) {}, markIn("/var/lib/../mysql"), "unsafe-dir"},
+		"a path with a blank":      {func(*disk) {}, markIn("/var/lib/my sql"), "unsafe-dir"},
+		"a path that is an option": {func(*disk) {}, markIn("/srv/-rf"), "unsafe-dir"},
+		"the root":                 {func(*disk) {}, markIn("/"), "unsafe-dir"},
 	} {
 		d := newDisk(t)
 		c.spoil(d)
@@ -286,9 +291,13 @@ func FuzzChangesStayInTheirDirectory(f *testing.F) {
 			return
 		}
 		d := host.Data{Dir: dir}
-		for _, c := range []Change{MarkSafe(&d), MoveStateAside(&d, "s"), RemoveViewAndCache(&d, (&host.State{Data: host.Part[host.Data]{Value: d}}).CachePath("")), Clear(&d, (&host.State{Flavour: model.FlavourPXC}).PossibleLeftovers())} {
+		s := host.State{Data: host.Part[host.Data]{Value: d}, Flavour: model.FlavourPXC}
+		for _, c := range []Change{
+			MarkSafe(&d), MoveStateAside(&d, "s"), RemoveViewAndCache(&d, s.CachePath("")), Clear(&d, s.PossibleLeftovers()),
+		} {
 			for _, word := range c.Argv[1:] {
-				if strings.HasPrefix(word, "/") && !strings.HasPrefix(word, dir+"/") || transport.Quote(word) != word && !strings.HasPrefix(word, "s/^safe") {
+				if strings.HasPrefix(word, "/") && !strings.HasPrefix(word, dir+"/") ||
+					transport.Quote(word) != word && !strings.HasPrefix(word, "s/^safe") {
 					t.Errorf("%q in %q", word, c.Argv)
 				}
 			}

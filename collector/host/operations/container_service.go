@@ -91,7 +91,9 @@ func (r *target) writeView(dir string) error {
 }
 
 // awaitServer waits until the server of a container that was just started listens, as systemctl start does.
-func (s *Service) awaitServer(ctx context.Context, w transport.Transport, name string, op Operation, facts host.Facts) error {
+func (s *Service) awaitServer(
+	ctx context.Context, w transport.Transport, name string, op Operation, facts host.Facts,
+) error {
 	starts := op == Start || op == Restart || op == Bootstrap && len(s.Custom[Bootstrap]) == 0
 	if s.engine == nil || !starts {
 		return nil
@@ -103,5 +105,8 @@ func (s *Service) awaitServer(ctx context.Context, w transport.Transport, name s
 	if err == nil || ctx.Err() != nil || transport.IsUnreachable(err) {
 		return err
 	}
-	return &transport.Error{Host: name, Kind: transport.Failed, Command: "the server", Exit: 1, Begun: true, Text: "its container ended before it was ready"}
+	return &transport.Error{
+		Host: name, Kind: transport.Failed, Command: "the server", Exit: 1, Begun: true,
+		Text: "its container ended before it was ready",
+	}
 }

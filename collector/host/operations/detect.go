@@ -14,7 +14,9 @@ import (
 )
 
 // Detect finds the init system and unit of the server. Configured commands remain usable even if it returns an error.
-func Detect(ctx context.Context, w transport.Transport, name string, flavour model.Flavour, own map[Operation][]string) (*Service, error) {
+func Detect(
+	ctx context.Context, w transport.Transport, name string, flavour model.Flavour, own map[Operation][]string,
+) (*Service, error) {
 	s := &Service{Flavour: flavour, Custom: own}
 	if c, err := w.ServerContainer(ctx, name); err != nil {
 		return s, err
@@ -61,8 +63,8 @@ func StartedUnit(own map[Operation][]string) string {
 	return words[len(words)-1]
 }
 
-// Complete adds to an inspection what only the unit tells: a server that systemd is about to start is not a stopped one.
-// Inspect cannot do that, since it also serves the unit's own ExecStartPre.
+// Complete adds to an inspection what only the unit tells: a server that systemd is about to start is not a stopped
+// one. Inspect cannot do that, since it also serves the unit's own ExecStartPre.
 func (s *Service) Complete(state *host.State) {
 	byUnit := len(s.Custom[Start]) == 0 || StartedUnit(s.Custom) != ""
 	s.positionless = byUnit && state.Unit.Value.Positionless && s.Flavour == model.FlavourMariaDB

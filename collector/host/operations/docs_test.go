@@ -102,7 +102,9 @@ crm_mon*) exit 64;;
 galera_recovery) echo --wsrep_start_position=6d0a2a1e-e792-11f1-a0f5-824a4f6df442:1;;
 esac`)
 	way.Prefix = append(way.Prefix, "sudo", "-n")
-	facts := host.Facts{Flavour: model.FlavourMariaDB, DataDir: "/var/lib/mysql", Provider: "/usr/lib/galera/libgalera_smm.so"}
+	facts := host.Facts{
+		Flavour: model.FlavourMariaDB, DataDir: "/var/lib/mysql", Provider: "/usr/lib/galera/libgalera_smm.so",
+	}
 	service, err := Detect(t.Context(), way, "db1", facts.Flavour, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -154,7 +156,11 @@ esac`)
 		hosttest.Must(t, err)
 	}
 	data := host.Data{Dir: "/var/lib/mysql"}
-	for _, c := range []Change{MarkSafe(&data), MoveStateAside(&data, "20261123T120000Z"), RemoveState(&data), RemoveViewAndCache(&data, host.Part[string]{Value: "/var/lib/mysql/galera.cache"}), RemoveEngineFiles(&data), Copy(&data, "20261123T120000Z"), Clear(&data, []string{"sst_in_progress", "wsrep_sst.pid"})} {
+	for _, c := range []Change{
+		MarkSafe(&data), MoveStateAside(&data, "20261123T120000Z"), RemoveState(&data),
+		RemoveViewAndCache(&data, host.Part[string]{Value: "/var/lib/mysql/galera.cache"}), RemoveEngineFiles(&data),
+		Copy(&data, "20261123T120000Z"), Clear(&data, []string{"sst_in_progress", "wsrep_sst.pid"}),
+	} {
 		if err := c.Apply(t.Context(), way, "db1", facts, nil); err != nil {
 			t.Errorf("%s: %v", c.Line(), err)
 		}
@@ -168,9 +174,12 @@ esac`)
 		transport.ReadingAs("mysql", "ls", "-1A", "/var/log/mysql"), host.ListCommand("mysql", data.Elsewhere...),
 		host.ListCommand("mysql", copied.creates+host.ElsewhereSuffix), transport.Reading("du", "-sk", copied.creates),
 		transport.Reading("du", "-sk", copied.creates+host.ElsewhereSuffix), transport.Reading(host.AddressSearch...),
-		transport.ReadingAs("mysql", "tail", "-c", "262144", data.Dir+"/sql_errors.log"), // these two are of package sqlerrors
+		// these two are of package sqlerrors
+		transport.ReadingAs("mysql", "tail", "-c", "262144", data.Dir+"/sql_errors.log"),
 		transport.ReadingAs("mysql", "rm", "-f", "--", data.Dir+"/sql_errors.log", data.Dir+"/sql_errors.log.1"),
-		transport.Reading(sudoers.TryMethod...), transport.Reading(sudoers.SetMethod...), transport.Reading(sudoers.UnsetMethod...), // of package service
+		// of package service
+		transport.Reading(sudoers.TryMethod...), transport.Reading(sudoers.SetMethod...),
+		transport.Reading(sudoers.UnsetMethod...),
 	) {
 		_, _ = way.Run(t.Context(), "db1", c)
 	}

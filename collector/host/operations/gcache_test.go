@@ -54,7 +54,8 @@ func TestOnlyAGcacheIsRemovedAsOne(t *testing.T) {
 	data := host.Data{Dir: d.dir}
 	for name, kept := range map[string]bool{"writes": false, "missing": false, "ibdata1": true, "mysql": true} {
 		file := d.dir + "/" + name
-		if err := d.apply(RemoveViewAndCache(&data, host.Part[string]{Value: file})); (err != nil) != kept || hosttest.Exists(file) != kept {
+		if err := d.apply(RemoveViewAndCache(&data, host.Part[string]{Value: file})); (err != nil) != kept ||
+			hosttest.Exists(file) != kept {
 			t.Errorf("%s: exists %t, %v", name, hosttest.Exists(file), err)
 		}
 	}

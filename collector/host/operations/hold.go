@@ -98,5 +98,7 @@ func confirmHold(ctx context.Context, w transport.Transport, name string, facts 
 	if gap == "" {
 		return nil
 	}
-	return &transport.Error{Host: name, Kind: transport.Failed, Code: "not-held", Command: "the hold", Begun: true, Text: gap}
+	return &transport.Error{
+		Host: name, Kind: transport.Failed, Code: "not-held", Command: "the hold", Begun: true, Text: gap,
+	}
 }

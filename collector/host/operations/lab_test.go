@@ -281,7 +281,9 @@ func hostArbitrator(t *testing.T, c *cluster.Cluster, _ *Service) {
 	}
 	found := func() bool {
 		s := inspectNode(t, local, c.Node(1))
-		return s.Arbitrators.Known() && slices.ContainsFunc(s.Arbitrators.Value, func(a host.Arbitrator) bool { return a.Group == c.Name && a.Name == g.Name })
+		return s.Arbitrators.Known() && slices.ContainsFunc(s.Arbitrators.Value, func(a host.Arbitrator) bool {
+			return a.Group == c.Name && a.Name == g.Name
+		})
 	}
 	if !found() {
 		t.Error("it is not seen")

@@ -39,7 +39,9 @@ type Lock struct {
 
 // TakeLock locks a data directory, which must exist, without waiting. what names the operation. The error is ErrLocked
 // with the holder if somebody else has it; any other means that no lock can be taken.
-func TakeLock(ctx context.Context, w transport.Transport, name string, facts host.Facts, dir, what string) (*Lock, error) {
+func TakeLock(
+	ctx context.Context, w transport.Transport, name string, facts host.Facts, dir, what string,
+) (*Lock, error) {
 	holder := newHolder(what)
 	c := transport.Command{Argv: holder.LockArgv(dir), As: facts.Account(), Timeout: lockTimeout}
 	process, err := w.StartResident(ctx, name, c)

@@ -17,7 +17,9 @@ type StepResult struct {
 // Do runs an operation to completion, streaming output to line. Bootstrap fails unless the server is proven stopped,
 // because galera_new_cluster would restart a running one out of its cluster. After an *Error with Begun the service
 // manager may still be working, so the caller must check the result.
-func (s *Service) Do(ctx context.Context, w transport.Transport, name string, op Operation, facts host.Facts, line func(string)) ([]StepResult, error) {
+func (s *Service) Do(
+	ctx context.Context, w transport.Transport, name string, op Operation, facts host.Facts, line func(string),
+) ([]StepResult, error) {
 	steps, err := s.Steps(op)
 	if err != nil {
 		return nil, err

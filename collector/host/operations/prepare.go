@@ -126,7 +126,8 @@ func (s *Service) RecoveryCommands(state *host.State, facts host.Facts) []transp
 		RemoveEngineFiles(d), Clear(d, state.PossibleLeftovers()), copied,
 	}
 	all := []transport.Command{
-		transport.Reading("ls", "-1A", d.Parent()), transport.Reading("stat", "-c", "%F", path.Join(d.Dir, host.GrastateFile)),
+		transport.Reading("ls", "-1A", d.Parent()),
+		transport.Reading("stat", "-c", "%F", path.Join(d.Dir, host.GrastateFile)),
 		transport.Reading("stat", "-c", "%U:%G %a", copied.creates), transport.Reading("du", "-sk", copied.creates),
 		{Argv: newHolder("start").LockArgv(state.DataDir.Value.Path), As: owner},
 		transport.ReadingAs(owner, "tail", "-c", host.NotesBytes, note),
@@ -134,10 +135,13 @@ func (s *Service) RecoveryCommands(state *host.State, facts host.Facts) []transp
 		host.ListCommand("", d.Dir), host.ListCommand("", copied.creates),
 	}
 	if len(d.Elsewhere) > 0 {
-		all = append(append(all, host.ListCommand(owner, copied.creates+host.ElsewhereSuffix)), copied.elsewhereCommands(owner)...)
+		all = append(append(all, host.ListCommand(owner, copied.creates+host.ElsewhereSuffix)),
+			copied.elsewhereCommands(owner)...)
 	}
 	if state.Flavour == model.FlavourMariaDB {
-		example := host.Data{Dir: d.Dir, MovePlan: host.MovePlan{Renamed: []string{host.GrastateFile}, Copied: []string{"mysql"}}}
+		example := host.Data{
+			Dir: d.Dir, MovePlan: host.MovePlan{Renamed: []string{host.GrastateFile}, Copied: []string{"mysql"}},
+		}
 		moved := Move(&example, stamp)
 		all, changes = append(all, moved.beforeMove(owner)...), append(changes, moved)
 	}
@@ -152,7 +156,8 @@ func (s *Service) RecoveryCommands(state *host.State, facts host.Facts) []transp
 	}
 	all = append(all, s.holdCommands()...)
 	if s.Init == Systemd && s.Flavour == model.FlavourMariaDB {
-		all = append(all, transport.Reading(sudoers.TryMethod...), transport.Command{Argv: sudoers.SetMethod}, transport.Command{Argv: sudoers.UnsetMethod})
+		all = append(all, transport.Reading(sudoers.TryMethod...), transport.Command{Argv: sudoers.SetMethod},
+			transport.Command{Argv: sudoers.UnsetMethod})
 	}
 	for _, c := range changes {
 		if len(c.Argv) > 0 {

@@ -39,7 +39,9 @@ var recoveries = map[model.Flavour][]recovery{
 }
 
 var mysqlRecovery = recovery{
-	argv:  []string{"mysqld", "{defaults}", "--user={user}", "--wsrep-recover", "--log-error-verbosity=3", "--disable-log-error"},
+	argv: []string{
+		"mysqld", "{defaults}", "--user={user}", "--wsrep-recover", "--log-error-verbosity=3", "--disable-log-error",
+	},
 	files: true,
 }
 
@@ -81,7 +83,9 @@ func recoverArgs(facts host.Facts) [][]string {
 
 // Recover reads a node's position from InnoDB by running the server with --wsrep-recover, streaming output to line. It
 // fails unless the server is proven stopped.
-func Recover(ctx context.Context, w transport.Transport, name string, facts host.Facts, line func(string)) (host.Position, error) {
+func Recover(
+	ctx context.Context, w transport.Transport, name string, facts host.Facts, line func(string),
+) (host.Position, error) {
 	none := host.Position{Seqno: -1}
 	stopped, err := provenStopped(ctx, w, name, facts)
 	if err != nil {
@@ -94,7 +98,8 @@ func Recover(ctx context.Context, w transport.Transport, name string, facts host
 			last = err
 			continue
 		}
-		if failed, ok := errors.AsType[*transport.Error](err); ok && (failed.Kind == transport.Failed || failed.Kind == transport.Denied) {
+		if failed, ok := errors.AsType[*transport.Error](err); ok &&
+			(failed.Kind == transport.Failed || failed.Kind == transport.Denied) {
 			host.NewReader(ctx, w, name, facts).ExplainRecovery(failed, out)
 		}
 		if err != nil {
@@ -102,7 +107,10 @@ func Recover(ctx context.Context, w transport.Transport, name string, facts host
 		}
 		p, err := host.ParseRecovered(string(out.Stderr) + "\n" + string(out.Stdout))
 		if err != nil {
-			return none, &transport.Error{Host: name, Kind: transport.Failed, Command: transport.Line(argv), Begun: true, Text: err.Error() + "; without wsrep_on in its option files, the server does not recover one"}
+			return none, &transport.Error{
+				Host: name, Kind: transport.Failed, Command: transport.Line(argv), Begun: true,
+				Text: err.Error() + "; without wsrep_on in its option files, the server does not recover one",
+			}
 		}
 		return p, nil
 	}

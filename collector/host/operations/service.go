@@ -41,7 +41,8 @@ var Operations = []Operation{Status, Start, Stop, Restart, Bootstrap}
 // timeouts limits each operation. A start can take as long as a full SST; the service manager has its own timeout,
 // which the server extends while it makes progress. A stop flushes dirty pages.
 var timeouts = map[Operation]time.Duration{
-	Start: 6 * time.Hour, Restart: 6 * time.Hour, Bootstrap: 6 * time.Hour, Stop: time.Hour, Upgrade: time.Hour, Kill: time.Minute, Status: transport.DefaultTimeout,
+	Start: 6 * time.Hour, Restart: 6 * time.Hour, Bootstrap: 6 * time.Hour, Stop: time.Hour, Upgrade: time.Hour,
+	Kill: time.Minute, Status: transport.DefaultTimeout,
 	Hold: changeTimeout, Lift: changeTimeout,
 }
 
@@ -57,8 +58,10 @@ const (
 
 var bootstrapCommands = map[model.Flavour]map[Init][]string{
 	model.FlavourMariaDB: {Systemd: {"galera_new_cluster"}, SysV: {"service", "{unit}", "bootstrap"}},
-	model.FlavourPXC:     {Systemd: {"systemctl", "start", host.BootstrapUnit}, SysV: {"service", "{unit}", "bootstrap-pxc"}},
-	model.FlavourMySQL:   {Systemd: {"mysqld_bootstrap"}, SysV: {"service", "{unit}", "start", "--wsrep-new-cluster"}},
+	model.FlavourPXC: {
+		Systemd: {"systemctl", "start", host.BootstrapUnit}, SysV: {"service", "{unit}", "bootstrap-pxc"},
+	},
+	model.FlavourMySQL: {Systemd: {"mysqld_bootstrap"}, SysV: {"service", "{unit}", "start", "--wsrep-new-cluster"}},
 }
 
 var serviceCommands = map[Init]map[Operation][]string{
@@ -114,7 +117,8 @@ func (s *Service) Steps(op Operation) ([]Step, error) {
 	}
 	words, unit := s.defaultArgv(op), s.unit()
 	if words == nil || unit == "" {
-		return nil, &transport.Error{Kind: transport.NoTransport, Text: fmt.Sprintf("no command to %s the server%s; set %s under the cluster's service in config.toml", op, s.noDefaultReason(), op)}
+		const form = "no command to %s the server%s; set %s under the cluster's service in config.toml"
+		return nil, &transport.Error{Kind: transport.NoTransport, Text: fmt.Sprintf(form, op, s.noDefaultReason(), op)}
 	}
 	if s.state.Masked() && (op == Start || op == Restart || op == Bootstrap) {
 		return nil, &transport.Error{Kind: transport.NoTransport, Text: s.whyMasked()}

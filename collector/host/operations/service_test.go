@@ -79,7 +79,8 @@ func TestACommandThatNamesTheHostRunsHere(t *testing.T) {
 		if err != nil || transport.Line(argv) != want {
 			t.Errorf("%q %v, want %s", argv, err, want)
 		}
-		if _, _, err := steps[0].Route(transport.Transport{Prefix: []string{"ssh", "{host}"}}, "-x"); op == Start && err == nil {
+		if _, _, err := steps[0].Route(transport.Transport{Prefix: []string{"ssh", "{host}"}}, "-x"); op == Start &&
+			err == nil {
 			t.Error("an option as a host is let through")
 		}
 	}
@@ -122,7 +123,8 @@ func TestTheInitSystemAndTheUnitAreFound(t *testing.T) {
 			t.Errorf("%s: %+v %v", state, s, err)
 		}
 	}
-	if _, err := Detect(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1", model.FlavourMariaDB, nil); transport.KindOf(err) != transport.Unreachable {
+	if _, err := Detect(t.Context(), fakeHost(t, "echo 'Connection refused' >&2; exit 255"), "db1", model.FlavourMariaDB,
+		nil); transport.KindOf(err) != transport.Unreachable {
 		t.Errorf("%v", err)
 	}
 }
@@ -148,13 +150,15 @@ func TestAFirstNodeIsStartedOnlyWhereNoServerRuns(t *testing.T) {
 	stopped := fakeHost(t, `case "$*" in ps*) echo "1 Ss init"; echo "78 Z mariadbd";; galera_new*) echo founding; touch `+mark+`;; *) exit 1;; esac`)
 	var said []string
 	done, err := s.Do(t.Context(), stopped, "db1", Bootstrap, facts, func(l string) { said = append(said, l) })
-	if err != nil || !hosttest.Exists(mark) || len(done) != 1 || !strings.HasSuffix(done[0].Line, "ssh db1 galera_new_cluster") || strings.Join(said, "") != "founding" {
+	if err != nil || !hosttest.Exists(mark) || len(done) != 1 ||
+		!strings.HasSuffix(done[0].Line, "ssh db1 galera_new_cluster") || strings.Join(said, "") != "founding" {
 		t.Errorf("%+v %q %v", done, said, err)
 	}
 }
 
 func TestTheRuntimeIsAskedOnTheHostOfTheContainer(t *testing.T) {
-	way := transport.Transport{Prefix: strings.Fields("ssh {host} sudo -n docker exec " + transport.ContainerMark), Containers: map[string]string{"a": "one"}}
+	prefix := strings.Fields("ssh {host} sudo -n docker exec " + transport.ContainerMark)
+	way := transport.Transport{Prefix: prefix, Containers: map[string]string{"a": "one"}}
 	steps, err := ContainerService(way, "a", nil).Steps(Start)
 	if err != nil {
 		t.Fatal(err)
@@ -230,7 +234,9 @@ func TestAMaskedUnitCanOnlyBeStopped(t *testing.T) {
 }
 
 func TestAServerThatSystemdIsAboutToStartIsNotStopped(t *testing.T) {
-	for sub, starting := range map[string]bool{"auto-restart": true, "start-pre": true, "start": true, "start-post": false} {
+	for sub, starting := range map[string]bool{
+		"auto-restart": true, "start-pre": true, "start": true, "start-post": false,
+	} {
 		way, _ := systemdHost(t, hosttest.UnitIs("activating", sub, "success"))
 		var state host.State
 		detected(t, way).Complete(&state)

@@ -43,8 +43,11 @@ func (r *target) stoppedContainer() (*container.Container, error) {
 	return c, nil
 }
 
-// provenStopped fails unless no server is running on the node's data. It returns the node's container, or nil on a host.
-func provenStopped(ctx context.Context, w transport.Transport, name string, facts host.Facts) (*container.Container, error) {
+// provenStopped fails unless no server is running on the node's data. It returns the node's container, or nil on a
+// host.
+func provenStopped(
+	ctx context.Context, w transport.Transport, name string, facts host.Facts,
+) (*container.Container, error) {
 	r := newTarget(ctx, w.Visiting(), name, facts)
 	dir := r.FindDataDir()
 	server, _ := r.Processes(dir)

@@ -79,9 +79,9 @@ func (w Transport) containerLogs(ctx context.Context, name string, before []stri
 	return runtime.Run(ctx, at, Reading(append(argv, options...)...))
 }
 
-// ContainerEnd returns about the last lines of the container's output. With --tail, podman 4 shuffles the parts of lines that
-// were not written at once, which turns a view into another one. So that only tells since when to read. Podman may go by the
-// name of docker.
+// ContainerEnd returns about the last lines of the container's output. With --tail, podman 4 shuffles the parts of
+// lines that were not written at once, which turns a view into another one. So that only tells since when to read.
+// Podman may go by the name of docker.
 func (w Transport) ContainerEnd(ctx context.Context, name string, count int, options ...string) (*Output, error) {
 	end := "--tail=" + strconv.Itoa(count)
 	if w.Engine(name) == nil {
@@ -151,7 +151,8 @@ func (w Transport) ContainerTail(name string) func(context.Context, int) (*Outpu
 			return nil, err
 		}
 		all := slices.AppendSeq(slices.Collect(strings.Lines(string(out.Stdout))), strings.Lines(string(out.Stderr)))
-		all = slices.DeleteFunc(all, func(line string) bool { return runtimeStamp(line).IsZero() }) // the runtime's own remarks
+		// the runtime's own remarks
+		all = slices.DeleteFunc(all, func(line string) bool { return runtimeStamp(line).IsZero() })
 		slices.SortStableFunc(all, func(a, b string) int { return runtimeStamp(a).Compare(runtimeStamp(b)) })
 		out.Stdout = []byte(strings.Join(all, ""))
 		return out, nil

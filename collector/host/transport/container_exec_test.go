@@ -8,7 +8,8 @@ import (
 )
 
 func TestTheTwoStreamsOfAContainerAreReadInTheirOrder(t *testing.T) {
-	way := Transport{Prefix: hosttest.DockerPrefix(t, `case "$*" in *--timestamps*) at() { echo "2026-05-02T10:00:0$1Z $2"; };; *) at() { echo "$2"; };; esac
+	way := Transport{Prefix: hosttest.DockerPrefix(t,
+		`case "$*" in *--timestamps*) at() { echo "2026-05-02T10:00:0$1Z $2"; };; *) at() { echo "$2"; };; esac
 at 1 first; at 3 third; at 2 second >&2`)}
 	out, err := way.ContainerEnd(t.Context(), "db1", 100)
 	if err != nil || string(out.Stdout)+string(out.Stderr) != "first\nsecond\nthird\n" {
@@ -23,13 +24,22 @@ func TestTheErrorsOfRuntimesAreKnown(t *testing.T) {
 		code                    int
 		want                    Kind
 	}{
-		{"podman", "", "Error: can only create exec sessions on running containers: container state improper", 255, ContainerStopped},
-		{"ssh db podman", "", "Error: can only create exec sessions on running containers: container state improper", 255, ContainerStopped},
+		{
+			"podman", "", "Error: can only create exec sessions on running containers: container state improper",
+			255, ContainerStopped,
+		},
+		{
+			"ssh db podman", "", "Error: can only create exec sessions on running containers: container state improper",
+			255, ContainerStopped,
+		},
 		{"podman", "", `Error: no container with name or ID "db1" found: no such container`, 125, Unreachable},
 		{"docker", "", daemon + "container 0123 is not running", 1, ContainerStopped},
 		{"docker", "", daemon + "Container db1 is paused, unpause the container before exec", 1, ContainerStopped},
 		{"docker", "", "permission denied while trying to connect to the Docker daemon socket", 1, Unreachable},
-		{"docker", `OCI runtime exec failed: exec failed: exec: "ps": executable file not found in $PATH: unknown`, "", 126, Missing},
+		{
+			"docker", `OCI runtime exec failed: exec failed: exec: "ps": executable file not found in $PATH: unknown`,
+			"", 126, Missing,
+		},
 		{"kubectl", "", `error: Internal error occurred: exec: "ps": executable file not found in $PATH`, 1, Missing},
 		{"docker", "", "ps: unknown option", 1, Failed},
 	} {
@@ -50,7 +60,8 @@ func TestAReadingThatAContainerEndsUnderIsRepeatedInAHelper(t *testing.T) {
 		`echo "Error: runc: exec failed: lstat /proc/3149/ns/ipc: no such file or directory" >&2; exit 127`,
 	} {
 		for _, status := range []string{"running", "exited"} {
-			way := Transport{Prefix: hosttest.DockerPrefix(t, `case $1 in container) `+hosttest.Looping(status)+`;; run) echo helper;; exec) `+exec+`;; esac`)}
+			way := Transport{Prefix: hosttest.DockerPrefix(t,
+				`case $1 in container) `+hosttest.Looping(status)+`;; run) echo helper;; exec) `+exec+`;; esac`)}
 			if out, err := way.Run(t.Context(), "db1", Reading("ls")); err != nil || string(out.Stdout) != "helper\n" {
 				t.Errorf("%s, %s: %v", status, exec, err)
 			}

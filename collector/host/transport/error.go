@@ -52,7 +52,8 @@ type Error struct {
 // IsUnreachable reports whether err means the host is not responding, so other commands will fail too.
 func IsUnreachable(err error) bool { return KindOf(err) == Unreachable || KindOf(err) == TimeOut }
 
-// IsSuspended reports whether a container runs no commands because it is paused or about to restart, which is not stopped.
+// IsSuspended reports whether a container runs no commands because it is paused or about to restart, which is not
+// stopped.
 func IsSuspended(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && e.suspended

@@ -134,7 +134,8 @@ func TestEndlessOutputIsCutButRead(t *testing.T) {
 func TestAScriptThatIsInterruptedCleansUp(t *testing.T) {
 	mark := filepath.Join(t.TempDir(), "new-cluster")
 	// Like galera_new_cluster: create a marker, and remove it on exit.
-	_, _ = timeOut(t, "m="+Quote(mark)+`; trap 'rm -f "$m"' EXIT; trap 'exit 1' HUP INT TERM; : >"$m"; sleep 60 & echo ready; wait`)
+	_, _ = timeOut(t, "m="+Quote(mark)+
+		`; trap 'rm -f "$m"' EXIT; trap 'exit 1' HUP INT TERM; : >"$m"; sleep 60 & echo ready; wait`)
 	if _, err := os.Stat(mark); err == nil {
 		t.Error("the mark stays: the next start would bootstrap a cluster")
 	}

@@ -152,7 +152,8 @@ func (w Transport) last(programs ...string) int {
 	return -1
 }
 
-// WithoutSudo returns the transport for commands that any user may run. A refusal of those calls for no rule in sudoers.
+// WithoutSudo returns the transport for commands that any user may run. A refusal of those calls for no rule in
+// sudoers.
 func (w Transport) WithoutSudo() Transport {
 	if w.MakesRoot() {
 		w.Prefix = w.Prefix[:w.last("sudo", "doas")]

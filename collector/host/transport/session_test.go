@@ -119,13 +119,15 @@ func TestASessionSaysWhyItFails(t *testing.T) {
 		"exec cat /dev/zero": func(err error) bool { return errors.Is(err, errLongAnswer) },
 		"echo 'ssh: connect to host db1 port 22: No route to host' >&2; exit 255": IsUnreachable,
 	} {
-		if _, err := openSession(t, Transport{Prefix: hosttest.HostPrefix(t, script)}, "db1").Link(t.Context(), "/"); !is(err) {
+		way := Transport{Prefix: hosttest.HostPrefix(t, script)}
+		if _, err := openSession(t, way, "db1").Link(t.Context(), "/"); !is(err) {
 			t.Errorf("%s: %v", script, err)
 		}
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := openSession(t, Transport{Prefix: hosttest.HostPrefix(t, "trap '' TERM; sleep 60")}, "db1").Link(ctx, "/"); !errors.Is(err, ErrSilent) {
+	way := Transport{Prefix: hosttest.HostPrefix(t, "trap '' TERM; sleep 60")}
+	if _, err := openSession(t, way, "db1").Link(ctx, "/"); !errors.Is(err, ErrSilent) {
 		t.Errorf("a host that hangs: %v", err)
 	}
 }

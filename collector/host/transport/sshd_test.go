@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -40,7 +41,8 @@ func TestARealSSHServer(t *testing.T) {
 
 func sshRuns(t *testing.T, s *hosttest.SSHD) {
 	var lines []string
-	out, err := loginTo(s).Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"printf", `one\ntwo\n`}, OnLine: func(l string) { lines = append(lines, l) }})
+	out, err := loginTo(s).Run(t.Context(), hosttest.Loopback,
+		Command{Argv: []string{"printf", `one\ntwo\n`}, OnLine: func(l string) { lines = append(lines, l) }})
 	if err != nil || string(out.Stdout) != "one\ntwo\n" || strings.Join(lines, "|") != "one|two" {
 		t.Errorf("%v %q %v", out, lines, err)
 	}
@@ -63,11 +65,22 @@ func sshRefusals(t *testing.T, s *hosttest.SSHD) {
 		way  Transport
 		says []string
 	}{
-		"a key that is refused":    {Transport{Prefix: s.Prefix("stranger", "known_hosts")}, []string{"127.0.0.1 cannot be reached to run true", "Permission denied (publickey)", "ssh-add"}},
-		"an unknown host key":      {Transport{Prefix: s.Prefix("id", "nobody_known")}, []string{"Host key verification failed", "log in once by hand"}},
-		"a host key that changed":  {Transport{Prefix: s.Prefix("id", "changed")}, []string{"Host key verification failed", "find out why"}},
-		"nobody listens":           {loginTo(silent), []string{"Connection refused"}},
-		"an option that is no one": {Transport{Prefix: []string{"ssh", "-o", "NoSuchOption=1", "{host}"}}, []string{"Bad configuration option"}},
+		"a key that is refused": {
+			Transport{Prefix: s.Prefix("stranger", "known_hosts")},
+			[]string{"127.0.0.1 cannot be reached to run true", "Permission denied (publickey)", "ssh-add"},
+		},
+		"an unknown host key": {
+			Transport{Prefix: s.Prefix("id", "nobody_known")},
+			[]string{"Host key verification failed", "log in once by hand"},
+		},
+		"a host key that changed": {
+			Transport{Prefix: s.Prefix("id", "changed")},
+			[]string{"Host key verification failed", "find out why"},
+		},
+		"nobody listens": {loginTo(silent), []string{"Connection refused"}},
+		"an option that is no one": {
+			Transport{Prefix: []string{"ssh", "-o", "NoSuchOption=1", "{host}"}}, []string{"Bad configuration option"},
+		},
 	} {
 		begin := time.Now()
 		_, err := c.way.Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"true"}})
@@ -138,8 +151,10 @@ func gone(t *testing.T, mark string) bool {
 
 func sshLimit(t *testing.T, s *hosttest.SSHD) {
 	const mark = "86411.25"
-	_, err := loginTo(s, "timeout", "-k", "2", "{limit}").Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
-	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != TimeOut || e.Command != "sleep "+mark || e.Limit != time.Second || e.MayStillRun {
+	_, err := loginTo(s, "timeout", "-k", "2", "{limit}").Run(t.Context(), hosttest.Loopback,
+		Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != TimeOut || e.Command != "sleep "+mark ||
+		e.Limit != time.Second || e.MayStillRun {
 		t.Errorf("%v", err)
 	}
 	if !gone(t, mark) {
@@ -150,24 +165,28 @@ func sshLimit(t *testing.T, s *hosttest.SSHD) {
 func sshNoLimit(t *testing.T, s *hosttest.SSHD) {
 	const mark = "86412.5"
 	_, err := loginTo(s).Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"sleep", mark}, Timeout: time.Second})
-	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != TimeOut || e.Command != "sleep "+mark || e.Limit != time.Second || !e.MayStillRun {
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != TimeOut || e.Command != "sleep "+mark ||
+		e.Limit != time.Second || !e.MayStillRun {
 		t.Errorf("%v", err)
 	}
 	if alive(t, mark) {
 		t.Log("as the message says, it goes on there")
 	}
-	_, _ = loginTo(s).Run(context.WithoutCancel(t.Context()), hosttest.Loopback, Command{Argv: []string{"pkill", "-x", "-f", "sleep " + mark}})
+	_, _ = loginTo(s).Run(context.WithoutCancel(t.Context()), hosttest.Loopback,
+		Command{Argv: []string{"pkill", "-x", "-f", "sleep " + mark}})
 	if !gone(t, mark) {
 		t.Error("the test leaves a process behind")
 	}
 }
 
 func sshBig(t *testing.T, s *hosttest.SSHD) {
-	out, err := loginTo(s).Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"head", "-c", "1000000", "/dev/zero"}})
+	out, err := loginTo(s).Run(t.Context(), hosttest.Loopback,
+		Command{Argv: []string{"head", "-c", "1000000", "/dev/zero"}})
 	if err != nil || len(out.Stdout) != 1000000 || out.Truncated {
 		t.Errorf("%d %v", len(out.Stdout), err)
 	}
-	out, err = loginTo(s).Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"head", "-c", "9000000", "/dev/zero"}})
+	out, err = loginTo(s).Run(t.Context(), hosttest.Loopback,
+		Command{Argv: []string{"head", "-c", "9000000", "/dev/zero"}})
 	if err != nil || len(out.Stdout) != outputLimit || !out.Truncated {
 		t.Errorf("%d %v", len(out.Stdout), err)
 	}
@@ -175,22 +194,27 @@ func sshBig(t *testing.T, s *hosttest.SSHD) {
 
 func sshLost(t *testing.T, s *hosttest.SSHD) {
 	// The nearest sshd above is the one that serves the connection.
-	const suicide = `p=$PPID; while :; do case $(cat /proc/$p/comm) in sshd*) kill -9 $p; exit;; esac; p=$(ps -o ppid= -p $p | tr -d " "); done`
+	const suicide = `p=$PPID; while :; do case $(cat /proc/$p/comm) in sshd*) kill -9 $p; exit;; esac; ` +
+		`p=$(ps -o ppid= -p $p | tr -d " "); done`
 	_, err := loginTo(s).Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"sh", "-c", suicide}})
 	var e *Error
-	if !errors.As(err, &e) || e.Kind != Unreachable || !e.Begun || !strings.Contains(err.Error(), "was lost while running") {
+	if !errors.As(err, &e) || e.Kind != Unreachable || !e.Begun ||
+		!strings.Contains(err.Error(), "was lost while running") {
 		t.Errorf("%v", err)
 	}
 }
 
 func sshMaster(t *testing.T, s *hosttest.SSHD) {
 	way := loginTo(s)
-	way.Prefix = append([]string{"ssh", "-o", "ControlMaster=auto", "-o", "ControlPersist=20", "-o", "ControlPath=" + s.Dir + "/master"}, way.Prefix[1:]...)
+	master := []string{"ssh", "-o", "ControlMaster=auto", "-o", "ControlPersist=20"}
+	master = append(master, "-o", "ControlPath="+s.Dir+"/master")
+	way.Prefix = slices.Concat(master, way.Prefix[1:])
 	for range 3 {
 		out, err := way.Run(t.Context(), hosttest.Loopback, Command{Argv: []string{"echo", "here"}})
 		if err != nil || string(out.Stdout) != "here\n" || out.Took > 10*time.Second {
 			t.Errorf("%v %v", out, err)
 		}
 	}
-	_ = exec.CommandContext(t.Context(), "ssh", "-o", "ControlPath="+s.Dir+"/master", "-O", "exit", hosttest.Loopback).Run()
+	_ = exec.CommandContext(t.Context(), "ssh", "-o", "ControlPath="+s.Dir+"/master", "-O", "exit",
+		hosttest.Loopback).Run()
 }

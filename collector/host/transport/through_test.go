@@ -79,7 +79,8 @@ func TestExitCodesMeanTheSameWithoutAProcess(t *testing.T) {
 	}
 	broken := errors.New("the simulation is over")
 	way := Transport{Prefix: []string{"ssh", "{host}"}, Through: func(context.Context, string, []string, io.Writer, io.Writer) (int, error) { return 0, broken }}
-	if _, err := way.Run(t.Context(), "db1", Command{Argv: []string{"true"}}); KindOf(err) != Failed || !strings.Contains(err.Error(), broken.Error()) {
+	if _, err := way.Run(t.Context(), "db1", Command{Argv: []string{"true"}}); KindOf(err) != Failed ||
+		!strings.Contains(err.Error(), broken.Error()) {
 		t.Errorf("%v", err)
 	}
 }

@@ -65,9 +65,7 @@ export LC_ALL=POSIX`
 func DockerPrefix(t *testing.T, script string) []string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "docker"), []byte("#!/bin/sh\n"+script), 0o700); err != nil { //nolint:gosec // a program
-		t.Fatal(err)
-	}
+	Must(t, os.WriteFile(filepath.Join(dir, "docker"), []byte("#!/bin/sh\n"+script), 0o700)) //nolint:gosec // a program
 	t.Setenv("PATH", dir)
 	return []string{"docker", "exec", "{host}"}
 }
@@ -76,11 +74,12 @@ func DockerPrefix(t *testing.T, script string) []string {
 func Looping(status string) string {
 	return `echo '[{"Id": "0123456789ab", "Name": "db1", "Image": "ba9876543210", "Path": "mariadbd", "RestartCount": 9,
 "State": {"Status": "` + status + `", "StartedAt": "` + time.Now().Format(time.RFC3339Nano) + `"},
-"HostConfig": {"RestartPolicy": {"Name": "always"}}, "Mounts": [{"Type": "volume", "Name": "data", "Destination": "/var/lib/mysql"}]}]'`
+"HostConfig": {"RestartPolicy": {"Name": "always"}},
+"Mounts": [{"Type": "volume", "Name": "data", "Destination": "/var/lib/mysql"}]}]'`
 }
 
-// SystemdPrefix has no server, and a unit with these properties. It is reached with sudo, which allows only the released form of
-// systemctl show, and no reset-failed. It notes what was run through sudo.
+// SystemdPrefix leads to a host with no server, and a unit with these properties. Its sudo allows only the released
+// form of systemctl show, and no reset-failed. It notes what was run through sudo.
 func SystemdPrefix(t *testing.T, state, journal string) (prefix []string, asRoot func() string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -125,7 +124,10 @@ func Exists(path string) bool {
 
 // ShownByMariaDB is what systemd 252 shows of the unit in MariaDB 10.11's package, for
 // printf.
-const ShownByMariaDB = `Id=mariadb.service\nLoadState=loaded\nUser=mysql\nEnvironment=\nEnvironmentFiles=/run/mariadb-wsrep-new-cluster (ignore_errors=yes)\n` +
-	`ExecStart={ path=/bin/sh ; argv[]=/bin/sh -c set -f; [ ! -e /usr/bin/galera_recovery ] && VAR= ||   VAR=/usr/bin/galera_recovery; [ $? -eq 0 ] || exit 1;   ` +
-	`exec /usr/sbin/mariadbd $MYSQLD_OPTS $_WSREP_NEW_CLUSTER $VAR ; ignore_errors=no ; start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }\n` +
+const ShownByMariaDB = `Id=mariadb.service\nLoadState=loaded\nUser=mysql\nEnvironment=\n` +
+	`EnvironmentFiles=/run/mariadb-wsrep-new-cluster (ignore_errors=yes)\n` +
+	`ExecStart={ path=/bin/sh ; argv[]=/bin/sh -c set -f; [ ! -e /usr/bin/galera_recovery ] && VAR= ||   ` +
+	`VAR=/usr/bin/galera_recovery; [ $? -eq 0 ] || exit 1;   ` +
+	`exec /usr/sbin/mariadbd $MYSQLD_OPTS $_WSREP_NEW_CLUSTER $VAR ; ignore_errors=no ; ` +
+	`start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }\n` +
 	`\nId=mysql.service\nLoadState=not-found\nEnvironment=\n`

@@ -47,8 +47,10 @@ func StartSSHD(t *testing.T) *SSHD {
 	s.key("stranger")
 	s.copy("id.pub", "authorized_keys")
 	s.Port = FreePort(t)
-	s.Write("sshd_config", "Port "+s.Port, "ListenAddress 127.0.0.1", "HostKey "+s.Dir+"/host", "AuthorizedKeysFile "+s.Dir+"/authorized_keys",
-		"StrictModes no", "PasswordAuthentication no", "KbdInteractiveAuthentication no", "PubkeyAuthentication yes", "PermitRootLogin prohibit-password",
+	s.Write("sshd_config", "Port "+s.Port, "ListenAddress 127.0.0.1", "HostKey "+s.Dir+"/host",
+		"AuthorizedKeysFile "+s.Dir+"/authorized_keys",
+		"StrictModes no", "PasswordAuthentication no", "KbdInteractiveAuthentication no", "PubkeyAuthentication yes",
+		"PermitRootLogin prohibit-password",
 		"UsePAM no", "PidFile none", "MaxStartups 100", "MaxSessions 100",
 		"SetEnv HOME="+s.Dir) // the user's own .bashrc may print, or hang
 	pub := strings.Fields(s.Read("host.pub"))
@@ -91,7 +93,8 @@ func FreePort(t *testing.T) string {
 }
 
 func (s *SSHD) key(name string) {
-	keygen := exec.CommandContext(s.T.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", name, "-f", filepath.Join(s.Dir, name))
+	keygen := exec.CommandContext(s.T.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", name, "-f",
+		filepath.Join(s.Dir, name))
 	if out, err := keygen.CombinedOutput(); err != nil {
 		s.T.Fatalf("%v: %s", err, out)
 	}
@@ -123,7 +126,8 @@ func (s *SSHD) Prefix(key, known string, more ...string) []string {
 	}
 	return append([]string{
 		"ssh", "-F", "none", "-o", "BatchMode=yes", "-o", "ConnectTimeout=20", "-o", "IdentitiesOnly=yes", "-p", s.Port,
-		"-i", filepath.Join(s.Dir, key), "-o", "UserKnownHostsFile=" + filepath.Join(s.Dir, known), "-o", "StrictHostKeyChecking=yes",
+		"-i", filepath.Join(s.Dir, key), "-o", "UserKnownHostsFile=" + filepath.Join(s.Dir, known),
+		"-o", "StrictHostKeyChecking=yes",
 		"-o", "GlobalKnownHostsFile=none", "-l", me.Username, "{host}",
 	}, more...)
 }
