@@ -118,7 +118,7 @@ func (a *Attempt) Elsewhere() bool { return a.Why.Witness != "" && a.Why.Witness
 // Interrupted reports whether the server was ended from outside, without any error before.
 func (a *Attempt) Interrupted() bool {
 	return slices.Contains([]string{
-		errorlog.CauseKilled, model.CauseStopped, errorlog.CauseSSTKilled, errorlog.CauseSSTEnded,
+		model.CauseKilled, model.CauseStopped, model.CauseSSTKilled, model.CauseSSTEnded,
 	}, a.Why.Cause)
 }
 

@@ -138,7 +138,7 @@ func ending(name string, run *errorlog.Run, words timeline.Words, logs map[strin
 	}
 	reason := errorlog.Explain(name, run, logs)
 	text := reason.Line.Text
-	if reason.Cause != nil && (reason.Cause.ID != errorlog.CauseCrashed || text == "") { // the line names the signal
+	if reason.Cause != nil && (reason.Cause.ID != model.CauseCrashed || text == "") { // the line names the signal
 		text = reason.Cause.Meaning
 	}
 	saidAlready := run.Joined && reason.Line.Text == ""

@@ -37,7 +37,7 @@ type Outage struct {
 	Unread   []string `json:"unread,omitempty"` // what could not be read, and why
 }
 
-// The causes of an outage that rules tell apart.
+// The causes of an outage or of a failed start that code tells apart.
 const (
 	CauseOptions  = "options"
 	CauseProgram  = "sst-program"
@@ -64,6 +64,27 @@ const (
 	CauseExited          = "exited"
 	CauseStartPre        = "start-pre"
 	CauseStartPost       = "start-post"
+
+	CauseOwner      = "owner"
+	CausePort       = "port"
+	CauseMemory     = "memory"
+	CauseLocked     = "locked"
+	CauseLibrary    = "library"
+	CauseKeys       = "keys"
+	CauseCorrupt    = "corrupt"
+	CauseAhead      = "ahead"
+	CauseOutvoted   = "outvoted"
+	CauseConflict   = "conflicting-primaries"
+	CauseRows       = "rows-differ"
+	CauseTimeout    = "start-timeout"
+	CauseCrashed    = "crashed"
+	CauseKilled     = "killed"
+	CauseOwnKill    = "own-kill"
+	CauseDonorLeft  = "donor-left"
+	CauseSSTEnded   = "sst-ended"
+	CauseSSTKilled  = "sst-killed"
+	CauseSSTBroke   = "sst-stream"
+	CauseStartLimit = "start-limit"
 )
 
 // OutageState says what has become of a node's server.

@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/actions/traffic"
-	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -86,7 +86,7 @@ func admitThroughServe(survivors, lost []*node) []steps.ManualCommand {
 		touch = append(touch, judge.DisableFile+"."+n.Name)
 	}
 	return []steps.ManualCommand{{
-		Node: "the hosts of serve", Line: transport.Line(touch),
+		Node: "the hosts of serve", Line: quote.ShellLine(touch),
 		Why: "as root, if galeratop serve is your health check: it admits no clients " +
 			"until these files say that the majority is gone. Remove them when those nodes are back or replaced",
 	}}

@@ -5,8 +5,8 @@ import (
 	"path"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
@@ -19,7 +19,7 @@ const dataDirByHand = `"$(mariadbd --help --verbose 2>/dev/null | sed -n 's/^dat
 func dataDirOf(n *model.Node) string {
 	dir, _ := n.Variable("datadir")
 	if path.IsAbs(dir) && dir == model.Printable(dir, 300) {
-		return transport.Line([]string{path.Clean(dir)})
+		return quote.ShellLine([]string{path.Clean(dir)})
 	}
 	return dataDirByHand
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -16,16 +18,16 @@ import (
 func commandsFor(n *node, cause string) []string {
 	dir := n.reading.State.DataDir.Value.Path
 	switch cause {
-	case errorlog.CauseOwner:
+	case model.CauseOwner:
 		user, _, _ := strings.Cut(n.reading.State.Data.Value.Owner, ":")
 		if user == "" || user == "root" { // root owns the directory too
 			user = "mysql"
 		}
-		find := transport.Line([]string{"find", dir, "!", "-user", user})
-		chown := transport.Line([]string{"chown", "-R", user + ":", dir})
+		find := quote.ShellLine([]string{"find", dir, "!", "-user", user})
+		chown := quote.ShellLine([]string{"chown", "-R", user + ":", dir})
 		return []string{"To list the files of other users, run as root: " + find, "To change their owner, run: " + chown}
-	case errorlog.CauseLocked:
-		fuser := transport.Line([]string{"fuser", "-v", dir + "/ibdata1"})
+	case model.CauseLocked:
+		fuser := quote.ShellLine([]string{"fuser", "-v", dir + "/ibdata1"})
 		return []string{"To find the other server, run as root: " + fuser}
 	}
 	return nil
@@ -98,5 +100,5 @@ func (n *node) unusable() string {
 // mayBeBroken reports whether a start failed, possibly on corrupt data, and the data has not been checked since.
 func (n *node) mayBeBroken() bool {
 	r, f := n.reading, &n.reading.State.Failed.Value
-	return f.Text != "" && (f.Cause == errorlog.CauseCorrupt || f.Cause == "") && r.Recovered == nil && r.Broken == ""
+	return f.Text != "" && (f.Cause == model.CauseCorrupt || f.Cause == "") && r.Recovered == nil && r.Broken == ""
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
@@ -18,11 +17,11 @@ func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{errorlog.CauseOwner, asksMended, []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
-		{errorlog.CausePort, asksMended, []string{"ss -ltnp"}},
+		{model.CauseOwner, asksMended, []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
+		{model.CausePort, asksMended, []string{"ss -ltnp"}},
 		{model.CauseAlone, "stopped act start db3: IST", []string{"it says why"}},
 		{"", asksMended, []string{"it says why", quoted(waySST)}},
-		{errorlog.CauseCorrupt, "stopped ask", []string{"it says why"}},
+		{model.CauseCorrupt, "stopped ask", []string{"it says why"}},
 	} {
 		w := oneStopped()
 		w.read(3, 900).State.Failed.Value = host.Failure{At: "2026-11-23 11:59:00", Text: "it says why", Cause: c.cause}
@@ -33,7 +32,7 @@ func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 func TestANodeThatCannotRecoverItsPositionIsNotDead(t *testing.T) {
 	w := allCrashed()
 	r := w.read(2, -1)
-	r.StartFailure = &host.Failure{Text: "it says why", Cause: errorlog.CauseOwner}
+	r.StartFailure = &host.Failure{Text: "it says why", Cause: model.CauseOwner}
 	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why",
 		"chown", checkAgain)
 }
@@ -43,7 +42,7 @@ func TestAServerThatCannotStartDoesNotBlockOthers(t *testing.T) {
 	w.gone(2)
 	w.view(1)
 	w.read(3, 900)
-	w.read(2, 900).StartFailure = &host.Failure{Text: "it says why", Cause: errorlog.CauseOwner}
+	w.read(2, 900).StartFailure = &host.Failure{Text: "it says why", Cause: model.CauseOwner}
 	expect(t, "the other", w.next(), "stopped act start db3")
 }
 

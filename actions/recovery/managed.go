@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -155,7 +155,7 @@ func fillDataDir(m *steps.Move, n *node) {
 		dir = n.reading.State.DataDir.Value.Path
 	}
 	for i := 0; i < len(m.ByHand) && strings.HasPrefix(dir, "/") && dir == model.Printable(dir, 300); i++ {
-		m.ByHand[i].Line = strings.Replace(m.ByHand[i].Line, "cd "+playbook.DataDir, transport.Line([]string{"cd", dir}), 1)
+		m.ByHand[i].Line = strings.Replace(m.ByHand[i].Line, "cd "+playbook.DataDir, quote.ShellLine([]string{"cd", dir}), 1)
 	}
 }
 

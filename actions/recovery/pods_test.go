@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -34,7 +33,7 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 			[]asked{task(playbook.Rejoin, 3)},
 		},
 		"its data is damaged": {
-			model.Pod{Waiting: "CrashLoopBackOff"}, model.Outage{State: model.OutageFailed, Cause: errorlog.CauseCorrupt}, "pod-down refused", nil,
+			model.Pod{Waiting: "CrashLoopBackOff"}, model.Outage{State: model.OutageFailed, Cause: model.CauseCorrupt}, "pod-down refused", nil,
 		},
 		"no image": {
 			model.Pod{Waiting: "ImagePullBackOff"},
@@ -61,7 +60,7 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 			}
 			rebuild := playbook.Commands(playbook.Rebuild, f.node(3))
 			offered := slices.ContainsFunc(m.ByHand, func(c steps.ManualCommand) bool { return c.Line == rebuild[len(rebuild)-1].Line })
-			if damaged := c.outage.Cause == errorlog.CauseCorrupt; offered != damaged || (offered && m.Lost == nil) {
+			if damaged := c.outage.Cause == model.CauseCorrupt; offered != damaged || (offered && m.Lost == nil) {
 				t.Errorf("its data is damaged: %t; %s", damaged, moveText(m))
 			}
 		})
@@ -69,7 +68,7 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 }
 
 func TestAStartThatARecoveryMayHaveCutShortIsNoFault(t *testing.T) {
-	for _, cause := range []string{model.CauseExited, errorlog.CauseDonorLeft, errorlog.CauseSSTBroke} {
+	for _, cause := range []string{model.CauseExited, model.CauseDonorLeft, model.CauseSSTBroke} {
 		f := managedFixture(model.ManagerMariaDBOperator)
 		f.gone(3)
 		f.unreadable(3)

@@ -9,9 +9,9 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
-	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
@@ -66,7 +66,7 @@ func (w *world) locateEmptyAddress(m *steps.Move) {
 		return
 	}
 	m.Will = slices.Insert(m.Will, 0, "Remove whatever makes it bootstrap. Its option files need this line: "+line,
-		"To find them, run on its host: "+transport.Line(host.AddressSearch))
+		"To find them, run on its host: "+quote.ShellLine(host.AddressSearch))
 }
 
 // memberList returns a wsrep_cluster_address for any member: the one that a member runs with, if that lists them all.

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,7 +34,7 @@ func TestABrokenTransferIsExcusedOnlyIfAPodWasStopped(t *testing.T) {
 		n := f.node(3)
 		n.Pod, n.Manager.Activity = &model.Pod{Waiting: "CrashLoopBackOff"}, model.ManagerRecovering
 		f.Snapshot.Outages = []model.Outage{
-			{Node: n.ID, State: model.OutageFailed, Cause: errorlog.CauseSSTBroke, At: noon.Add(-time.Minute)},
+			{Node: n.ID, State: model.OutageFailed, Cause: model.CauseSSTBroke, At: noon.Add(-time.Minute)},
 		}
 		f.addFinding("silent", n.ID)
 		if m := f.next(); (m.Code == "pod-fails") != fails {

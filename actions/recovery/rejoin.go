@@ -8,9 +8,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge"
@@ -350,7 +350,7 @@ func (j *rejoin) startByHand() *steps.Move {
 // logByHand shows the end of a node's log, wherever it has said that this is.
 func logByHand(n *node) steps.ManualCommand {
 	if file, _ := n.Variable("log_error"); path.IsAbs(file) {
-		return steps.ManualCommand{Node: n.Name, Line: transport.Line([]string{"tail", "-n", "80", file}), Why: "what it last did"}
+		return steps.ManualCommand{Node: n.Name, Line: quote.ShellLine([]string{"tail", "-n", "80", file}), Why: "what it last did"}
 	}
 	const line = "journalctl --no-pager -n 80 -u mariadb -u mysql -u mysqld"
 	return steps.ManualCommand{Node: n.Name, Line: line, Why: "what it last did; if log_error is set, read that file"}

@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
@@ -66,7 +65,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 
 // dataCauses may lie in the node's own files.
 var dataCauses = []string{
-	"", errorlog.CauseCorrupt, errorlog.CauseCrashed, model.CauseFiles, "gcache", "tc-log", "system-tables", "same-uuid", "ist-broken",
+	"", model.CauseCorrupt, model.CauseCrashed, model.CauseFiles, "gcache", "tc-log", "system-tables", "same-uuid", "ist-broken",
 }
 
 func mayBeItsData(a *actions.Attempt) bool {

@@ -67,12 +67,12 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 		{"the cause is gone", model.CauseGone, "db3", "", madeHere, starts},
 		{"our guard refused it", model.CauseStartPre, "db3", "", byOurGuard, starts},
 		{"the site's own command refused it", model.CauseStartPre, "db3", "", nil, asksMended},
-		{"killed while it waited", errorlog.CauseKilled, "db3", "", nil, starts},
-		{"killed in its transfer", errorlog.CauseKilled, "db3", "db1", nil, late},
-		{"damaged data would be kept", errorlog.CauseCorrupt, "db3", "", nil, late},
-		{"damaged data is replaced", errorlog.CauseCorrupt, "db3", "", givenUp, "apart act force-sst db3"},
-		{"the donor's is damaged", errorlog.CauseCorrupt, "db1", "db1", givenUp, asksMended},
-		{"voted out", errorlog.CauseOutvoted, "db3", "db1", givenUp, "apart act force-sst db3"},
+		{"killed while it waited", model.CauseKilled, "db3", "", nil, starts},
+		{"killed in its transfer", model.CauseKilled, "db3", "db1", nil, late},
+		{"damaged data would be kept", model.CauseCorrupt, "db3", "", nil, late},
+		{"damaged data is replaced", model.CauseCorrupt, "db3", "", givenUp, "apart act force-sst db3"},
+		{"the donor's is damaged", model.CauseCorrupt, "db1", "db1", givenUp, asksMended},
+		{"voted out", model.CauseOutvoted, "db3", "db1", givenUp, "apart act force-sst db3"},
 		{"an SST corrects no option", model.CauseOptions, "db3", "", givenUp, asksMended},
 	} {
 		w := oneStopped()
@@ -87,7 +87,7 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 }
 
 func TestARememberedCauseHoldsUntilTheHostRefutesIt(t *testing.T) {
-	logged := model.Outage{Cause: errorlog.CausePort, Witness: "db3", Line: "Address already in use"}
+	logged := model.Outage{Cause: model.CausePort, Witness: "db3", Line: "Address already in use"}
 	struckAgain := logged
 	struckAgain.Refuted = logged.Cause
 	measured := model.Outage{Cause: model.CauseSpace, Witness: "db3", File: "df of the data directory"}
@@ -96,9 +96,9 @@ func TestARememberedCauseHoldsUntilTheHostRefutesIt(t *testing.T) {
 		now        transport.Cause
 		want       string
 	}{
-		"the port is still taken":     {logged, errorlog.CausePort, errorlog.CausePort},
+		"the port is still taken":     {logged, model.CausePort, model.CausePort},
 		"the port is free":            {logged, model.CauseGone, model.CauseGone},
-		"it looked free at that time": {struckAgain, model.CauseGone, errorlog.CausePort},
+		"it looked free at that time": {struckAgain, model.CauseGone, model.CausePort},
 		"the disk has room":           {measured, "", model.CauseGone},
 	} {
 		w := oneStopped()

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/host/sudoers"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // hasMethod reports whether our option is in effect, and no other that would be removed with it.
@@ -21,9 +22,9 @@ func (c *hostCase) joinCommands() ([]string, error) {
 	lines, err := c.startCommands(operations.Start)
 	switch {
 	case c.subject.byBackup:
-		lines = append(slices.Insert(lines, 0, transport.Line(sudoers.SetMethod)), transport.Line(sudoers.UnsetMethod))
+		lines = append(slices.Insert(lines, 0, quote.ShellLine(sudoers.SetMethod)), quote.ShellLine(sudoers.UnsetMethod))
 	case hasMethod(c.state().Unit.Value):
-		lines = slices.Insert(lines, 0, transport.Line(sudoers.UnsetMethod))
+		lines = slices.Insert(lines, 0, quote.ShellLine(sudoers.UnsetMethod))
 	}
 	return lines, err
 }
@@ -59,14 +60,14 @@ func joinByBackup(ctx context.Context, w *hostWork) error {
 		over = runOperation(operations.Stop)(ctx, w) == nil
 	}
 	if !over || w.setEnvironment(ctx, sudoers.UnsetMethod) != nil {
-		text := "Once " + w.node.Name + " has joined, run on its host: " + transport.Line(sudoers.UnsetMethod)
+		text := "Once " + w.node.Name + " has joined, run on its host: " + quote.ShellLine(sudoers.UnsetMethod)
 		w.leave(actions.LeftItem{Parts: []string{w.node.ID, sudoers.MethodOption}, Text: text})
 	}
 	return err
 }
 
 func (w *hostWork) setEnvironment(ctx context.Context, argv []string) error {
-	w.ran = append(w.ran, transport.Line(argv))
+	w.ran = append(w.ran, quote.ShellLine(argv))
 	_, err := w.hosts.Transport.Run(ctx, w.host, transport.Command{Argv: argv})
 	return err
 }

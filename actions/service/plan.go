@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/galera"
@@ -249,7 +250,7 @@ func (c *hostCase) commands(op operations.Operation) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		lines[i] = model.Printable(transport.Line(command.Argv), 1000)
+		lines[i] = model.Printable(quote.ShellLine(command.Argv), 1000)
 	}
 	return lines, nil
 }

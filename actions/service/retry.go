@@ -25,13 +25,13 @@ const RetryRisk = "it fails the same way, which may cost a full SST"
 // The causes that a start cures by itself.
 var (
 	// A plan waits for the unit, and resets it.
-	curedByAnyStart = []string{model.CauseNotLast, errorlog.CauseAfterBoot, errorlog.CauseStartLimit}
-	curedBySST      = []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "system-tables", "sst-leftovers"}
+	curedByAnyStart = []string{model.CauseNotLast, errorlog.CauseAfterBoot, model.CauseStartLimit}
+	curedBySST      = []string{model.CauseAhead, model.CauseOutvoted, model.CauseConflict, "system-tables", "sst-leftovers"}
 	// A forced SST also removes gvwstate.dat, the gcache and, if need be, the files that the server cannot read.
-	curedByForcedSST = []string{errorlog.CauseCorrupt, errorlog.CauseRows, "gcache", "tc-log", "same-uuid"}
+	curedByForcedSST = []string{model.CauseCorrupt, model.CauseRows, "gcache", "tc-log", "same-uuid"}
 	foundNobody      = []string{model.CauseAlone, "unresolved"}
 	// A bootstrap needs no other node.
-	groupCauses = slices.Concat(foundNobody, []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "provider-version"})
+	groupCauses = slices.Concat(foundNobody, []string{model.CauseAhead, model.CauseOutvoted, model.CauseConflict, "provider-version"})
 )
 
 // ownGuard matches the ExecStartPre that the manual recommends.

@@ -31,7 +31,7 @@ func (c *Cause) Grade() model.Grade { return model.GradeOf(c.Rivals) }
 
 // IsKill reports whether the cause says only that something ended the server.
 func (c *Cause) IsKill() bool {
-	return slices.Contains([]string{CauseKilled, CauseSSTKilled, causeStopCutShort}, c.ID)
+	return slices.Contains([]string{model.CauseKilled, model.CauseSSTKilled, causeStopCutShort}, c.ID)
 }
 
 // Trace is what a cause leaves in a line.
@@ -76,28 +76,8 @@ const (
 	Vague                 // it says where things went wrong; an error before it, or in another log, says more
 )
 
-// The causes that other code tells apart.
+// The causes that only this package tells apart. The others are in package model.
 const (
-	CauseOwner    = "owner"
-	CausePort     = "port"
-	CauseMemory   = "memory"
-	CauseLocked   = "locked"
-	CauseLibrary  = "library"
-	CauseKeys     = "keys"
-	CauseCorrupt  = "corrupt"
-	CauseAhead    = "ahead"
-	CauseOutvoted = "outvoted"
-	CauseConflict = "conflicting-primaries"
-	CauseRows     = "rows-differ"
-	CauseTimeout  = "start-timeout"
-	CauseCrashed  = "crashed"
-	CauseKilled   = "killed"
-	CauseOwnKill  = "own-kill"
-
-	CauseDonorLeft    = "donor-left"
-	CauseSSTEnded     = "sst-ended"
-	CauseSSTKilled    = "sst-killed"
-	CauseSSTBroke     = "sst-stream"
 	causeFrozen       = "frozen"
 	causeSSTVersion   = "sst-version"
 	causeEarlierSST   = "sst-earlier"

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestForcedRecoveryIsAdvisedOnlyForInnoDB(t *testing.T) {
@@ -13,7 +15,7 @@ func TestForcedRecoveryIsAdvisedOnlyForInnoDB(t *testing.T) {
 		"mariadbd: Index for table './mysql/db.MAI' is corrupt; try to repair it":                      false,
 	} {
 		c := Match(Line{Text: line, Level: Error})
-		if c == nil || c.ID != CauseCorrupt || strings.Contains(c.Cure+c.Otherwise, "innodb_force_recovery") != want {
+		if c == nil || c.ID != model.CauseCorrupt || strings.Contains(c.Cure+c.Otherwise, "innodb_force_recovery") != want {
 			t.Errorf("%s: want damage, and innodb_force_recovery %v; got %+v", line, want, c)
 		}
 	}

@@ -50,7 +50,7 @@ func Explain(node string, run *Run, others map[string][]Event) Reason {
 	switch {
 	case r.is(causeDataVersion) && run.Donor != "":
 		r.Cause = CauseByID(causeSSTVersion)
-	case r.is(CauseKilled) && run.Joined && run.Told:
+	case r.is(model.CauseKilled) && run.Joined && run.Told:
 		r.Cause = CauseByID(causeStopCutShort)
 	}
 	return r
@@ -82,9 +82,9 @@ func reasonOf(node string, run *Run, others map[string][]Event) Reason {
 	case run.End == EndStopped:
 		ending.Cause = CauseByID(model.CauseStopped)
 	case run.End == EndCrashed:
-		ending.Cause = CauseByID(CauseCrashed)
+		ending.Cause = CauseByID(model.CauseCrashed)
 	case run.End == EndVanished:
-		ending.Cause = CauseByID(CauseKilled)
+		ending.Cause = CauseByID(model.CauseKilled)
 	default:
 		return Reason{}
 	}
@@ -93,7 +93,7 @@ func reasonOf(node string, run *Run, others map[string][]Event) Reason {
 
 // gaveUpWaiting reports whether the reason says no more than that the node did not get on.
 func (r Reason) gaveUpWaiting() bool {
-	return r.is(model.CauseAlone) || r.is(CauseTimeout) || (r.rank() == Vague && !r.is(CauseCrashed))
+	return r.is(model.CauseAlone) || r.is(model.CauseTimeout) || (r.rank() == Vague && !r.is(model.CauseCrashed))
 }
 
 // strongest returns the first reason, unless a later one beats it.

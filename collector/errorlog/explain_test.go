@@ -70,8 +70,8 @@ func TestTheReasonIsWhatExplainsMost(t *testing.T) {
 		"another's knock":   {outside, events{errorAt(1100, novel)}, events{errorAt(1001, name)}, "db3", novel},
 		"a harmless error":  {outside, events{errorAt(1001, "Table 'user' is marked as crashed"), errorAt(1002, novel)}, nil, "db3", novel},
 		"a stop":            {Run{Joined: true, End: EndStopped}, events{errorAt(1199, full)}, nil, "db3", model.CauseStopped},
-		"a kill":            {Run{Joined: true, End: EndVanished}, events{errorAt(1200, novel)}, nil, "db3", CauseKilled},
-		"an error survived": {Run{Joined: true, End: EndCrashed}, events{errorAt(1001, "Out of memory")}, nil, "db3", CauseCrashed},
+		"a kill":            {Run{Joined: true, End: EndVanished}, events{errorAt(1200, novel)}, nil, "db3", model.CauseKilled},
+		"an error survived": {Run{Joined: true, End: EndCrashed}, events{errorAt(1001, "Out of memory")}, nil, "db3", model.CauseCrashed},
 		"still joining":     {Run{Donor: "db1"}, nil, events{requestAt(1001, "db3")}, "", ""},
 	} {
 		c.run.Start.At, c.run.Last = secondOfTheDay(1000), secondOfTheDay(1200)

@@ -47,11 +47,11 @@ func TestAnOutageIsExplainedByTheLastAttemptOnly(t *testing.T) {
 		"a failed start":     {log: typo, state: model.OutageFailed, cause: model.CauseOptions, witness: "db3"},
 		"a member since":     {log: typo, member: 11 * time.Hour, state: model.OutageFailed},
 		"a stop after that":  {log: typo + stopped, state: model.OutageEnded, cause: model.CauseStopped, witness: "db3"},
-		"a kill after that":  {log: typo + member, state: model.OutageEnded, cause: CauseKilled, witness: "db3"},
+		"a kill after that":  {log: typo + member, state: model.OutageEnded, cause: model.CauseKilled, witness: "db3"},
 		"it runs after that": {log: typo + member, running: true, state: model.OutageRunning},
 		"the kernel":         {log: member, kernel: "2026-01-05T10:50:00+0000 db3 kernel: " + oom, state: model.OutageEnded, cause: model.CauseOOM},
 		"dmesg":              {log: member, kernel: "2026-01-05T10:50:00,123456+00:00 " + oom, state: model.OutageEnded, cause: model.CauseOOM},
-		"an old kill":        {log: member, kernel: "2026-01-05T09:50:00,1+00:00 " + oom, state: model.OutageEnded, cause: CauseKilled},
+		"an old kill":        {log: member, kernel: "2026-01-05T09:50:00,1+00:00 " + oom, state: model.OutageEnded, cause: model.CauseKilled},
 		"only in the journal": {
 			log: stopped, journal: starts + unit + "Wrong group definition\n" + fails, state: model.OutageFailed, cause: model.CauseOptions,
 		},
@@ -97,7 +97,7 @@ func TestAWriteSetThatFindsNoRoomIsExplainedByTheErrorOfTheGcache(t *testing.T) 
 	for reason, want := range map[string]string{
 		"Requested size 134217728 for '/d/gcache.page.000000' exceeds available storage space 31145984": model.CauseSpace,
 		"File preallocation failed: 122 (Disk quota exceeded)":                                          model.CauseSpace,
-		"mmap() on '/d/gcache.page.000000' failed: 12 (Cannot allocate memory)":                         CauseMemory,
+		"mmap() on '/d/gcache.page.000000' failed: 12 (Cannot allocate memory)":                         model.CauseMemory,
 		"something new": "",
 	} {
 		o := outageAfter(memberLog(
@@ -142,7 +142,7 @@ func TestTheErrorThatHasLedToAVoteIsQuoted(t *testing.T) {
 	}{
 		column + code:                  {"table-differs", true},
 		table + code:                   {"table-missing", true},
-		proofs[CauseRows]:              {CauseRows, true},
+		proofs[model.CauseRows]:        {model.CauseRows, true},
 		"something new":                {"", true},
 		column + "Gtid 0-1-5, " + code: {"", false}, // of asynchronous replication
 	} {
@@ -151,7 +151,7 @@ func TestTheErrorThatHasLedToAVoteIsQuoted(t *testing.T) {
 			want = CauseByID(c.cause).Meaning
 		}
 		o := outageAfter(memberLog("[ERROR] "+line, "[ERROR] "+vote, "[ERROR] WSREP: Failed to apply write set"), true)
-		if o.Cause != CauseOutvoted || o.Difference != want || (o.Line == line) != c.quoted {
+		if o.Cause != model.CauseOutvoted || o.Difference != want || (o.Line == line) != c.quoted {
 			t.Errorf("%s: %+v", line, o)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 func (p *reader) scriptExited() {
 	_, status, _ := strings.Cut(p.line.Text, "status:")
 	if code, _ := numberAt(strings.TrimSpace(status)); code == 3 || code == exitTerminated {
-		p.signalled(CauseSSTEnded)
+		p.signalled(model.CauseSSTEnded)
 	} else if p.preparing && p.cause == nil {
 		p.cause = CauseByID("sst-prepare")
 	}
@@ -47,19 +47,19 @@ func endFromOutside(node string, run *Run, reasons []Reason, donor []Event) (end
 		if run.End != EndVanished {
 			return Reason{}, reasons
 		}
-		end.Cause, end.Line.At, ended = CauseByID(CauseSSTKilled), run.Last, noticed
+		end.Cause, end.Line.At, ended = CauseByID(model.CauseSSTKilled), run.Last, noticed
 	}
 	if ended.After(run.Start.At) && run.Whole {
 		end.Lived = ended.Sub(run.Start.At)
 	}
 	follows := func(r Reason) bool {
 		switch {
-		case r.rank() == Root, r.is(CauseTimeout), r.is(model.CauseProbe): // the last two say who ended it
+		case r.rank() == Root, r.is(model.CauseTimeout), r.is(model.CauseProbe): // the last two say who ended it
 			return false
 		case r.Node != node && !noticed.IsZero() && !r.Line.At.Before(noticed):
 			return true
 		case run.Signal.Cause == nil:
-			return r.is(CauseKilled)
+			return r.is(model.CauseKilled)
 		case r.Node == node && r.Line.File == "":
 			return r.Line.Number >= run.Signal.Number
 		}

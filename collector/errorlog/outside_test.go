@@ -30,16 +30,16 @@ func TestWhatCameFirstEndedATransfer(t *testing.T) {
 		own, donor, want string
 		lived            time.Duration
 	}{
-		"a signal to all":    {at("11:00:18", signal, aborted, dies), afterwards, CauseSSTEnded, 18},
-		"and then a kill":    {at("11:00:18", signal), afterwards, CauseSSTEnded, 18},
-		"a shutdown":         {at("11:00:18", shutdown, broke, dies), afterwards, CauseSSTEnded, 18},
-		"a kill of all":      {"", afterwards, CauseSSTKilled, 19},
-		"of the server only": {at("11:00:18", orphan, signal), afterwards, CauseSSTKilled, 18},
-		"no donor's log":     {"", "", CauseSSTKilled, 0},
+		"a signal to all":    {at("11:00:18", signal, aborted, dies), afterwards, model.CauseSSTEnded, 18},
+		"and then a kill":    {at("11:00:18", signal), afterwards, model.CauseSSTEnded, 18},
+		"a shutdown":         {at("11:00:18", shutdown, broke, dies), afterwards, model.CauseSSTEnded, 18},
+		"a kill of all":      {"", afterwards, model.CauseSSTKilled, 19},
+		"of the server only": {at("11:00:18", orphan, signal), afterwards, model.CauseSSTKilled, 18},
+		"no donor's log":     {"", "", model.CauseSSTKilled, 0},
 		"a slow clock": {
-			at("11:00:18", signal, dies), at("11:00:05", refused, failed), CauseSSTEnded, 18,
+			at("11:00:18", signal, dies), at("11:00:05", refused, failed), model.CauseSSTEnded, 18,
 		},
-		"its own error first": {at("11:00:18", broke, signal, dies), "", CauseSSTBroke, 0},
+		"its own error first": {at("11:00:18", broke, signal, dies), "", model.CauseSSTBroke, 0},
 		"another status":      {at("11:00:18", signal+"2", aborted, dies), "", "", 0},
 		"the donor first": {
 			at("11:00:05", failed, gaveUp, signal), at("11:00:05", refused, failed), "sst-unreachable", 0,

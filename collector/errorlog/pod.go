@@ -52,7 +52,7 @@ func (h *Host) PodOutage(node string, pod *model.Pod, others map[string]*Host, m
 	if last.Cause != model.CauseExited {
 		return last
 	}
-	if o.Explained() && o.Cause != CauseKilled {
+	if o.Explained() && o.Cause != model.CauseKilled {
 		return o // the log knows, though its times do not fit the pod's
 	}
 	blameDisk(&last, node, h)
@@ -128,7 +128,7 @@ func (h *Host) lastEnd(node string, pod *model.Pod, others map[string]*Host) (o 
 		if o.Donor = donorBefore(node, end.KilledBefore, pod.ProbeLimit, others); o.Donor != "" {
 			id = model.CauseProbeSST
 		}
-	case r.Found() && !r.is(CauseKilled):
+	case r.Found() && !r.is(model.CauseKilled):
 		h.quote(&o, node, r, others)
 		return o, failed
 	default:

@@ -108,7 +108,7 @@ func TestWhatWrapsAServerHidesNothingAndMayFailItself(t *testing.T) {
 		runs       int
 	}{
 		"Bitnami refuses, twice": {bitnami + unsafe + bitnami + unsafe, model.CauseNotLast, 2},
-		"a volume of root's":     {bitnami + "mkdir: cannot create directory '/bitnami/mariadb': Permission denied\n", CauseOwner, 1},
+		"a volume of root's":     {bitnami + "mkdir: cannot create directory '/bitnami/mariadb': Permission denied\n", model.CauseOwner, 1},
 		"the script goes on":     {bitnami + "chown: changing ownership of 'x': Operation not permitted\n" + typo, model.CauseOptions, 1},
 		"the official image":     {official + official + refused, model.CauseEntrypoint, 1},
 		"it passes":              {official + official + typo, model.CauseOptions, 1},

@@ -45,9 +45,9 @@ func (h *Host) refutation(c *Cause, l Line) string {
 	case c == nil:
 	case c.ID == model.CauseSpace && now.Room && h.isAboutDataDir(c, l):
 		return hasRoom
-	case c.ID == CauseOwner && now.OwnerCorrected && h.isAboutDataDir(c, l):
+	case c.ID == model.CauseOwner && now.OwnerCorrected && h.isAboutDataDir(c, l):
 		return "its files are its own again"
-	case c.ID == CausePort && now.PortsFree && !strings.Contains(l.Text, "unix socket"):
+	case c.ID == model.CausePort && now.PortsFree && !strings.Contains(l.Text, "unix socket"):
 		return "its ports are free again"
 	case c.ID == model.CauseOptions && now.OptionsAccepted && now.hasCorrected(l.Text):
 		return "its options are corrected"

@@ -116,7 +116,7 @@ func (p *reader) closeRun() {
 // cleansUp reports whether a clue after the end only follows from it. The service manager tells its part late, and so
 // may an SST script.
 func (r *life) cleansUp(late Clue) bool {
-	if late.Cause != nil && (late.Cause.ID == model.CauseOOM || late.Cause.ID == CauseTimeout) {
+	if late.Cause != nil && (late.Cause.ID == model.CauseOOM || late.Cause.ID == model.CauseTimeout) {
 		return false
 	}
 	telling := func(c Clue) bool { return c.Level == Error && (c.Cause == nil || c.Cause.Rank != Vague) }
@@ -132,7 +132,7 @@ func (p *reader) addClue() {
 		return
 	}
 	r, c := p.current(), Clue{cleanLine(p.line), p.cause}
-	if c.Cause != nil && !r.synced && slices.Contains([]string{model.CauseAlone, model.CauseNotLast, CauseTimeout, causeEarlierSST}, c.Cause.ID) {
+	if c.Cause != nil && !r.synced && slices.Contains([]string{model.CauseAlone, model.CauseNotLast, model.CauseTimeout, causeEarlierSST}, c.Cause.ID) {
 		r.joining()
 	}
 	switch {
@@ -249,7 +249,7 @@ func (p *reader) stopping() {
 			p.out(Event{Line: p.command, Kind: Trouble, Cause: cause})
 		}
 		r.Told = true
-		p.signalled(CauseSSTEnded)
+		p.signalled(model.CauseSSTEnded)
 		p.tell(Event{Kind: Stopping})
 	}
 }

@@ -67,7 +67,7 @@ var generalCauses = []Cause{
 		Traces: beside("rsync: ", "(in rsync_sst"),
 	},
 	{
-		ID: CauseSSTBroke, Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
+		ID: model.CauseSSTBroke, Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
 		Cure: "Read the logs of both sides. If they have no other error, check the network and that [sst] is the same on both.",
 		Traces: inErrors(
 			"Error while getting data from donor", "Error while sending data to joiner", "rsync returned code", "finished with error: ",
@@ -104,12 +104,12 @@ var generalCauses = []Cause{
 		Traces: anywhere("eceiving IST failed", "IST didn't contain all write sets", "while reading IST stream"),
 	},
 	{
-		ID: CauseCrashed, Rank: Vague, Meaning: "it crashed",
+		ID: model.CauseCrashed, Rank: Vague, Meaning: "it crashed",
 		Cure:   "Keep the lines around this one for a bug report.",
 		Traces: anywhere("got signal ", "got exception 0x", "Assertion failure", "code=dumped"),
 	},
 	{
-		ID: CauseKilled, Rank: Vague, Meaning: "it was killed, or its host went down",
+		ID: model.CauseKilled, Rank: Vague, Meaning: "it was killed, or its host went down",
 		Cure: "Look in the system log to see what ended it.",
 		Rivals: []model.Rival{
 			{Cause: "the kernel killed it for lack of memory", Check: "dmesg says so, or in Kubernetes the pod's status"},
@@ -119,7 +119,7 @@ var generalCauses = []Cause{
 		Traces: anywhere("status=9/KILL"),
 	},
 	{
-		ID: CauseOwnKill, Rank: Vague, Meaning: "galeratop killed it, as someone had confirmed",
+		ID: model.CauseOwnKill, Rank: Vague, Meaning: "galeratop killed it, as someone had confirmed",
 		Cure: "The audit log says who did that. Look before that time for why the server hung.",
 	},
 	{

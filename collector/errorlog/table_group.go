@@ -61,7 +61,7 @@ var groupCauses = []Cause{
 		Traces: anywhere("max supported by this node", "unrecognized gmcast protocol version"),
 	},
 	{
-		ID: CauseAhead, Meaning: "it has writes that the cluster lacks",
+		ID: model.CauseAhead, Meaning: "it has writes that the cluster lacks",
 		Cure: "The wrong node was bootstrapped. Save this data before anything else; " +
 			"then rebuild either this node or the others.",
 		Effect: model.EffectRebuild,
@@ -71,14 +71,14 @@ var groupCauses = []Cause{
 		),
 	},
 	{
-		ID: CauseOutvoted, Lasting: true, Meaning: "it left the cluster because its data differs",
+		ID: model.CauseOutvoted, Lasting: true, Meaning: "it left the cluster because its data differs",
 		Cure:   "Keep a copy of its data if you need the differences, then restart it: it gets an SST.",
 		Effect: model.EffectRebuild,
 		Traces: anywhere("Inconsistent by consensus", "is inconsistent with group", "Inconsistency detected",
 			"Node consistency compromi"),
 	},
 	{
-		ID: CauseRows, Rank: Likely, Meaning: "its rows differ from those that a write-set of the cluster expects",
+		ID: model.CauseRows, Rank: Likely, Meaning: "its rows differ from those that a write-set of the cluster expects",
 		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST with the action " +
 			"force-sst. A plain start may fail on the same row again.",
 		Effect: model.EffectRebuild,
@@ -103,7 +103,7 @@ var groupCauses = []Cause{
 		Traces: traces(Error, "exist', Internal MariaDB error", []string{"Slave SQL: Error executing row event"}),
 	},
 	{
-		ID: CauseConflict, Lasting: true, Meaning: "it met another Primary Component",
+		ID: model.CauseConflict, Lasting: true, Meaning: "it met another Primary Component",
 		Cure:   "Two parts were Primary at once. Save the data of both, and decide which to keep.",
 		Traces: anywhere("conflicting prims"),
 	},

@@ -35,7 +35,7 @@ var hostCauses = []Cause{
 		),
 	},
 	{
-		ID: CauseMemory, Side: JoinerDonor, Meaning: "it cannot get enough memory",
+		ID: model.CauseMemory, Side: JoinerDonor, Meaning: "it cannot get enough memory",
 		Cure: "Free memory on the host, or lower innodb_buffer_pool_size.",
 		Traces: slices.Concat(
 			inErrors("annot allocate memory", "Out of memory"),
@@ -68,7 +68,7 @@ var hostCauses = []Cause{
 		),
 	},
 	{
-		ID: CauseTimeout, Rank: Likely, Meaning: "systemd ended the start because it took too long",
+		ID: model.CauseTimeout, Rank: Likely, Meaning: "systemd ended the start because it took too long",
 		Cure: "Set TimeoutStartSec=infinity in a drop-in for the unit: an SST or a crash recovery can take hours.",
 		Traces: anywhere(
 			"start operation timed out", "Start operation timed out", "start-pre operation timed out",
@@ -82,7 +82,7 @@ var hostCauses = []Cause{
 			"If not, find out why it was masked, and then run systemctl unmask with the unit's name.",
 	},
 	{
-		ID: CauseStartLimit, Meaning: "systemd has given up: the unit has reached its start limit",
+		ID: model.CauseStartLimit, Meaning: "systemd has given up: the unit has reached its start limit",
 		Cure: "Read in its log why it ended so often. A start needs systemctl reset-failed with the unit's name first, " +
 			"as in systemctl reset-failed mariadb. galeratop runs that itself if sudoers allows it.",
 	},

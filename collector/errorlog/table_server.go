@@ -58,7 +58,7 @@ var serverCauses = []Cause{
 		Traces: inErrors("Percona-XtraDB-Cluster prohibits setting", "Percona-XtraDB-Cluster prohibits use of MyISAM"),
 	},
 	{
-		ID: CauseOwner, Side: JoinerDonor, Meaning: "it is not allowed to read or write its files",
+		ID: model.CauseOwner, Side: JoinerDonor, Meaning: "it is not allowed to read or write its files",
 		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. " +
 			"If they are its own, look for a denial by SELinux or AppArmor in the audit log.",
 		Traces: slices.Concat(
@@ -78,7 +78,7 @@ var serverCauses = []Cause{
 		Traces: inErrors("ermission denied"),
 	},
 	{
-		ID: CausePort, Meaning: "its port is taken",
+		ID: model.CausePort, Meaning: "its port is taken",
 		Cure:   "End what listens on the port, or correct the port: ss -ltnp shows it.",
 		Effect: model.EffectKill,
 		Traces: inErrors("Address already in use"),
@@ -93,7 +93,7 @@ var serverCauses = []Cause{
 		),
 	},
 	{
-		ID: CauseLocked, Meaning: "another server may be using its data",
+		ID: model.CauseLocked, Meaning: "another server may be using its data",
 		Cure: "Find out what holds the lock: ps or lslocks shows it. On a shared volume, look on other hosts too.",
 		Rivals: []model.Rival{
 			{Cause: "the file system gives no locks, as NFS may", Check: "the line has another error than 11"},
@@ -101,12 +101,12 @@ var serverCauses = []Cause{
 		Traces: inErrors("Unable to lock", "Can't lock aria control file"),
 	},
 	{
-		ID: CauseLibrary, Meaning: "it cannot load the Galera library",
+		ID: model.CauseLibrary, Meaning: "it cannot load the Galera library",
 		Cure:   "Install the Galera library for this version of the server, or correct wsrep_provider.",
 		Traces: inErrors("wsrep_load(): dlopen", "Failed to load wsrep library", "interface version mismatch"),
 	},
 	{
-		ID: CauseKeys, Side: JoinerDonor, Meaning: "it may lack the keys to its encrypted data",
+		ID: model.CauseKeys, Side: JoinerDonor, Meaning: "it may lack the keys to its encrypted data",
 		Cure: "Restore the encryption keys, and the plugin that reads them.",
 		Rivals: []model.Rival{
 			{Cause: "a damaged page only looks encrypted", Check: "encryption was never configured"},
@@ -191,7 +191,7 @@ var serverCauses = []Cause{
 		Traces: inErrors("Operating system error", "Input/output error"),
 	},
 	{
-		ID: CauseCorrupt, Side: JoinerDonor, Rank: Likely, Meaning: "its data is damaged",
+		ID: model.CauseCorrupt, Side: JoinerDonor, Rank: Likely, Meaning: "its data is damaged",
 		Cure:      rebuildOrElse + forceRecovery,
 		Otherwise: withoutDonor + forceRecovery,
 		Effect:    model.EffectRebuild,
@@ -221,7 +221,7 @@ var otherEngines = []string{"Aria ", "aria_log", ".MAI", ".MAD", ".MYI", ".MYD"}
 
 // For returns the cause with the cure that fits the engine in a line. c may be nil.
 func (c *Cause) For(text string) *Cause {
-	if c == nil || c.ID != CauseCorrupt || !containsAny(text, otherEngines) {
+	if c == nil || c.ID != model.CauseCorrupt || !containsAny(text, otherEngines) {
 		return c
 	}
 	return corruptOutsideInnoDB()
@@ -231,7 +231,7 @@ func (c *Cause) For(text string) *Cause {
 var corruptOutsideInnoDB = sync.OnceValue(func() *Cause {
 	const check = "copy the data directory before you try aria_chk -r on an Aria table, or myisamchk -r on a " +
 		"MyISAM one. If Aria's recovery has failed, also move aria_log.* aside."
-	fitted := *CauseByID(CauseCorrupt)
+	fitted := *CauseByID(model.CauseCorrupt)
 	fitted.Cure, fitted.Otherwise = rebuildOrElse+check, withoutDonor+check
 	return &fitted
 })

@@ -9,19 +9,19 @@ import (
 
 // proofs has, for each cause whose cure can hurt, an error that must be in the log.
 var proofs = map[string]string{
-	"sst-port-taken": "socat[7] E bind(5, {AF=2 0.0.0.0:4444}, 16): Address already in use",
-	causeEarlierSST:  "previous SST script still running...",
-	"sst-leftovers":  "mbstream: Can't create/write to file './ibdata1' (Errcode: 17 File exists)",
-	"sst-position":   "WSREP: SST position can't be set in past. Requested: 5, Current: 9",
-	CauseAhead:       "WSREP: Reversing history: 9 -> 5, this member has applied 4 more events than the group",
-	CauseOutvoted:    "WSREP: Inconsistency detected: Inconsistent by consensus",
-	"same-uuid":      "WSREP: A node with the same UUID already exists in the cluster",
-	"evicted":        "WSREP: this node has been evicted out of the cluster, gcomm backend restart is required",
-	CausePort:        "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use",
-	"tc-log":         "Found 1 prepared transactions! It means that the server was not shut down properly",
-	"gcache":         "WSREP: Corrupt buffer header: addr: 0x7f00, seqno: 5",
-	CauseRows:        "Slave SQL: Duplicate entry '3'; handler error HA_ERR_FOUND_DUPP_KEY; the event's master log FIRST",
-	CauseCorrupt:     "InnoDB: Database page corruption on disk or a failed read of file './d/t.ibd'",
+	"sst-port-taken":    "socat[7] E bind(5, {AF=2 0.0.0.0:4444}, 16): Address already in use",
+	causeEarlierSST:     "previous SST script still running...",
+	"sst-leftovers":     "mbstream: Can't create/write to file './ibdata1' (Errcode: 17 File exists)",
+	"sst-position":      "WSREP: SST position can't be set in past. Requested: 5, Current: 9",
+	model.CauseAhead:    "WSREP: Reversing history: 9 -> 5, this member has applied 4 more events than the group",
+	model.CauseOutvoted: "WSREP: Inconsistency detected: Inconsistent by consensus",
+	"same-uuid":         "WSREP: A node with the same UUID already exists in the cluster",
+	"evicted":           "WSREP: this node has been evicted out of the cluster, gcomm backend restart is required",
+	model.CausePort:     "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use",
+	"tc-log":            "Found 1 prepared transactions! It means that the server was not shut down properly",
+	"gcache":            "WSREP: Corrupt buffer header: addr: 0x7f00, seqno: 5",
+	model.CauseRows:     "Slave SQL: Duplicate entry '3'; handler error HA_ERR_FOUND_DUPP_KEY; the event's master log FIRST",
+	model.CauseCorrupt:  "InnoDB: Database page corruption on disk or a failed read of file './d/t.ibd'",
 }
 
 func TestACureThatCanHurtNeedsALineThatProvesItsCause(t *testing.T) {

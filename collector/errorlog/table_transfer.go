@@ -204,17 +204,17 @@ var transferCauses = []Cause{
 			"A larger gcache.size on all nodes covers a longer absence.",
 	},
 	{
-		ID: CauseDonorLeft, Rank: Likely, Meaning: "its donor left during the transfer",
+		ID: model.CauseDonorLeft, Rank: Likely, Meaning: "its donor left during the transfer",
 		Cure:        "Find out from the donor's log why it left, then start the joiner again.",
 		Traces:      anywhere("is no longer in the group. State transfer cannot"),
 		Interrupted: true,
 	},
 	{
-		ID: CauseSSTEnded, Rank: Vague, Meaning: "it was stopped from outside during its state transfer",
+		ID: model.CauseSSTEnded, Rank: Vague, Meaning: "it was stopped from outside during its state transfer",
 		Cure: raiseStartTimeout, Interrupted: true,
 	},
 	{
-		ID: CauseSSTKilled, Rank: Vague, Meaning: "it seems to have been killed during its state transfer",
+		ID: model.CauseSSTKilled, Rank: Vague, Meaning: "it seems to have been killed during its state transfer",
 		Cure: raiseStartTimeout, Interrupted: true,
 		Rivals: []model.Rival{
 			{Cause: "a start timeout, a probe or a person killed it", Check: "the journal or the manager's log says so"},

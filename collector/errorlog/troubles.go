@@ -96,7 +96,7 @@ var survivedDamage = []string{"Read page with wrong checksum", "Couldn't repair 
 
 // ShowsDamage reports whether the server could not read some of its lasting data. A full disk breaks temporary tables.
 func (e *Event) ShowsDamage() bool {
-	corrupt := e.Cause != nil && e.Cause.ID == CauseCorrupt
+	corrupt := e.Cause != nil && e.Cause.ID == model.CauseCorrupt
 	corrupt = corrupt || (repair.For(e.Text) != "" && containsAny(e.Text, survivedDamage))
 	return corrupt && e.Kind != Summary && !strings.Contains(e.Text, "#sql")
 }

@@ -53,7 +53,7 @@ func TestAMissingRowAndAnUnopenedCoordinatorLogAreKnown(t *testing.T) {
 func TestTheKernelSaysWhyAServerThatIsBackWasKilled(t *testing.T) {
 	const up = "2026-03-12 10:0%d:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision a as process 7%[1]d\n" +
 		"2026-03-12 10:0%[1]d:01 0 [Note] mariadbd: ready for connections.\n"
-	for pid, want := range map[string]string{"70": model.CauseOOM, "99": CauseKilled} {
+	for pid, want := range map[string]string{"70": model.CauseOOM, "99": model.CauseKilled} {
 		var h Host
 		h.AddLog(fmt.Sprintf(up, 0)+fmt.Sprintf(up, 5), time.UTC)
 		kill := "2026-03-12T10:04:00,000000+00:00 Out of memory: Killed process " + pid + " (mariadbd) total-vm:9kB\n"

@@ -12,7 +12,6 @@ import (
 // The causes that the state of a unit proves.
 const (
 	causeMasked      = "masked"
-	CauseStartLimit  = "start-limit"
 	causeAutoRestart = "auto-restart"
 	causeActivating  = "activating"
 )
@@ -141,9 +140,9 @@ func (h *Host) whyFailed(r Reason, telling bool) (cause, line string) {
 	case telling, r.Cause == nil && r.Line.Text != "" && r.Line.File == "": // an error of the server's own
 		return "", ""
 	case h.service.Result == "start-limit-hit" || h.serviceEnd.limited:
-		return CauseStartLimit, "Start request repeated too quickly"
+		return model.CauseStartLimit, "Start request repeated too quickly"
 	case h.service.Result == "timeout" && (run == nil || !run.Joined): // else it was the stop that took too long
-		return CauseTimeout, "Result=timeout"
+		return model.CauseTimeout, "Result=timeout"
 	}
 	return "", ""
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // Data describes the data directory for copying it or changing its files.
@@ -67,7 +68,7 @@ func (r *Reader) copyDir(data string) (dir, fault string) {
 	case err != nil:
 		return "", r.facts.CopyDir + " is not a directory that can be read: " + err.Error()
 	case !dirForm.MatchString(r.facts.CopyDir) || !dirForm.MatchString(dir):
-		return "", transport.Quote(r.facts.CopyDir) + " is not a plain absolute path"
+		return "", quote.Shell(r.facts.CopyDir) + " is not a plain absolute path"
 	case strings.HasPrefix(dir+"/", data+"/"):
 		return "", dir + " is in the data directory, which an SST empties"
 	}
@@ -194,7 +195,7 @@ var systemDirs = []string{
 func UnsafeDir(dir string) string {
 	switch {
 	case !dirForm.MatchString(dir) || path.Clean(dir) != dir:
-		return transport.Quote(dir) + " is not a plain absolute path to a directory of its own: nothing is changed there"
+		return quote.Shell(dir) + " is not a plain absolute path to a directory of its own: nothing is changed there"
 	case slices.Contains(systemDirs, dir):
 		return dir + " belongs to the system: nothing is changed there"
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -69,7 +70,7 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 		if err != nil && (out == nil || transport.KindOf(err) != transport.Failed) {
 			return unknownErr[Effective](err)
 		}
-		e := Effective{Source: transport.Line(argv)}
+		e := Effective{Source: quote.ShellLine(argv)}
 		e.Values, e.Unclear = resolveOptions(r.printedOptions(string(out.Stdout)), facts.Flavour)
 		if err != nil {
 			e.Faults = faults(string(out.Stderr))
@@ -81,7 +82,7 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 		}
 		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
 			return unknownErr[Effective](&transport.Error{
-				Host: name, Kind: transport.Failed, Command: transport.Line(argv),
+				Host: name, Kind: transport.Failed, Command: quote.ShellLine(argv),
 				Text: "the server printed neither its options nor any error",
 			})
 		}

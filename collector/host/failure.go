@@ -24,7 +24,7 @@ func causeOf(text string) transport.Cause {
 	var best *errorlog.Cause
 	for line := range strings.Lines(text) {
 		c := errorlog.Match(errorlog.Line{Text: line, Level: errorlog.Error})
-		if c != nil && (best == nil || c.Rank < best.Rank || c.ID == model.CauseFiles && best.ID == errorlog.CauseCorrupt) {
+		if c != nil && (best == nil || c.Rank < best.Rank || c.ID == model.CauseFiles && best.ID == model.CauseCorrupt) {
 			best = c
 		}
 	}
@@ -116,11 +116,11 @@ func blameFullDisk(r *Reader, failed *transport.Error) {
 
 // corruptionError returns the line in which the server reports corrupt data, or "".
 func corruptionError(text string) string {
-	if causeOf(text) != errorlog.CauseCorrupt {
+	if causeOf(text) != model.CauseCorrupt {
 		return ""
 	}
 	for line := range strings.Lines(text) {
-		if causeOf(line) == errorlog.CauseCorrupt && strings.Contains(line, "[ERROR]") {
+		if causeOf(line) == model.CauseCorrupt && strings.Contains(line, "[ERROR]") {
 			return model.Printable(strings.TrimSpace(line), lineLimit)
 		}
 	}

@@ -3,7 +3,6 @@ package host
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,10 +39,10 @@ func TestTheErrorThatKeptAServerFromStartingIsFound(t *testing.T) {
 	)
 	alone := Failure{"2026-12-22 18:35:37", gcomm + "110: failed to reach primary view", model.CauseAlone}
 	for log, want := range map[string]Failure{
-		wrongOwner: {"2026-12-22 18:32:11", "InnoDB: The data file './ibdata1' must be writable", errorlog.CauseOwner},
-		misspelled: {"2026-12-22 18:34:35", unknown, errorlog.CauseOptions},
-		taken:      {"2026-12-22 18:33:07", gcomm + "98: Failed to listen: bind: Address already in use", errorlog.CausePort},
-		mysqlSays:  {"2026-12-22 18:35:36", "The innodb_system data file 'ibdata1' must be writable", errorlog.CauseOwner},
+		wrongOwner: {"2026-12-22 18:32:11", "InnoDB: The data file './ibdata1' must be writable", model.CauseOwner},
+		misspelled: {"2026-12-22 18:34:35", unknown, model.CauseOptions},
+		taken:      {"2026-12-22 18:33:07", gcomm + "98: Failed to listen: bind: Address already in use", model.CausePort},
+		mysqlSays:  {"2026-12-22 18:35:36", "The innodb_system data file 'ibdata1' must be writable", model.CauseOwner},
 
 		lonely:                            alone,
 		wrongOwner + starts:               {},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 )
 
@@ -26,7 +27,7 @@ func TestAServerIsOursOnlyOnProof(t *testing.T) {
 		"unreadable, in the same container": {"", "", "same", true, true},
 	} {
 		answers := map[string]string{
-			transport.Line(processLists[0]):   "1 Ss init\n7 S mariadbd\n",
+			quote.ShellLine(processLists[0]):  "1 Ss init\n7 S mariadbd\n",
 			"readlink /proc/7/cwd":            c.cwd,
 			"stat -L -c %d:%i /proc/7/cwd":    c.inode,
 			"stat -L -c %d:%i /var/lib/mysql": ours,
@@ -35,7 +36,7 @@ func TestAServerIsOursOnlyOnProof(t *testing.T) {
 			"sh":                              "/.dockerenv",
 		}
 		through := func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
-			answer := cmp.Or(answers[transport.Line(argv)], answers[argv[0]])
+			answer := cmp.Or(answers[quote.ShellLine(argv)], answers[argv[0]])
 			if answer == "" {
 				return 1, nil
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/container"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -226,7 +227,7 @@ func (r *Reader) Exec(c transport.Command) (string, error) {
 	switch {
 	case err == nil && out.Truncated:
 		return "", &transport.Error{
-			Host: r.host, Kind: transport.Failed, Command: transport.Line(c.Argv), Text: "output too long",
+			Host: r.host, Kind: transport.Failed, Command: quote.ShellLine(c.Argv), Text: "output too long",
 		}
 	case err == nil:
 		return string(out.Stdout), nil
@@ -267,7 +268,7 @@ func (r *Reader) printOptions() (text, source string, err error) {
 	for _, argv := range optionReaders[r.facts.Flavour] {
 		argv = WithDefaults(argv, &facts)
 		if text, err = r.run(argv...); transport.KindOf(err) != transport.Missing {
-			return text + given, transport.Line(argv), err
+			return text + given, quote.ShellLine(argv), err
 		}
 	}
 	return "", "", err

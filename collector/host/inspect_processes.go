@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -249,7 +250,7 @@ func (r *Reader) processList() ([]process, error) {
 	list, whole := parseProcesses(text)
 	if !whole {
 		return nil, &transport.Error{
-			Host: r.host, Kind: transport.Denied, Command: transport.Line(processLists[0]),
+			Host: r.host, Kind: transport.Denied, Command: quote.ShellLine(processLists[0]),
 			Text: "the processes of other users are hidden; put sudo -n at the end of host_command",
 		}
 	}

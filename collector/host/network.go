@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/container"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // Network is what a Linux host has of addresses and listening TCP ports.
@@ -70,7 +71,7 @@ func (r *Reader) runPartly(argv ...string) (string, error) {
 		return "", err
 	case out.Truncated:
 		return "", &transport.Error{
-			Host: r.host, Kind: transport.Failed, Command: transport.Line(argv), Text: "output too long",
+			Host: r.host, Kind: transport.Failed, Command: quote.ShellLine(argv), Text: "output too long",
 		}
 	}
 	return string(out.Stdout), nil

@@ -16,7 +16,7 @@ import (
 
 // refutable are the causes that readPresent looks into.
 var refutable = []transport.Cause{
-	model.CauseSpace, errorlog.CauseOwner, errorlog.CausePort, model.CauseOptions, model.CauseGone,
+	model.CauseSpace, model.CauseOwner, model.CausePort, model.CauseOptions, model.CauseGone,
 }
 
 // readPresent adds what may refute the cause that the logs give. A host without such a cause is not asked.
@@ -33,9 +33,9 @@ func (r *Reader) readPresent(h *errorlog.Host, dir Part[DataDir], disk Part[Disk
 		return
 	}
 	switch o := h.OwnOutage(); o.Cause {
-	case errorlog.CauseOwner:
+	case model.CauseOwner:
 		now.OwnerCorrected = r.ownerCorrected(now.DataDir, o.At)
-	case errorlog.CausePort:
+	case model.CausePort:
 		now.PortsFree = r.portsFree(o.Line)
 	case model.CauseOptions:
 		options := r.nextOptions()

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -30,7 +30,7 @@ func (r *Reader) startDelay(s *State) Part[time.Duration] {
 	case up >= bootDelay:
 		return Part[time.Duration]{}
 	case !IsUnitName(s.Unit.Value.Name):
-		return unknown[time.Duration](transport.Quote(s.Unit.Value.Name) + " is not the name of a unit")
+		return unknown[time.Duration](quote.Shell(s.Unit.Value.Name) + " is not the name of a unit")
 	}
 	before, err := r.run("systemctl", "show", "--no-pager", "--property=ExecStartPre", s.Unit.Value.Name)
 	switch {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
@@ -152,7 +153,7 @@ func (r *Reader) hostUnit() Part[Unit] {
 	case names == nil:
 		return unknown[Unit]("the server type is not known")
 	case !IsUnitName(names[0]):
-		return unknown[Unit](transport.Quote(names[0]) + " is not the name of a unit")
+		return unknown[Unit](quote.Shell(names[0]) + " is not the name of a unit")
 	}
 	text, err := r.run(append(slices.Clone(showUnit), names...)...)
 	if err != nil {
@@ -318,7 +319,7 @@ func (r *Reader) environment(is map[string][]string) (environment, error) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		env.set(&variable{name, value, "systemd's environment, variable " + name + ": a bootstrap script is running or was interrupted", true})
 	}
-	for _, text := range splitWords(first(is["Environment"])) {
+	for _, text := range quote.SplitShell(first(is["Environment"]), "").Words {
 		name, value, _ := strings.Cut(text, "=")
 		env.set(&variable{name, value, name + " in the unit's environment", false})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // bootstrapMarkers are the files, varying by package, in which galera_new_cluster passes its argument to the unit. They
@@ -31,7 +32,7 @@ func (r *Reader) withoutUnit() Part[Unit] {
 func (r *Reader) environmentFile(env *environment, file string) error {
 	dir, pattern := path.Split(cleanPath(file))
 	if dir == "" || strings.ContainsAny(dir, "*?[") {
-		why := "the unit reads its environment from " + transport.Quote(file) + ", which cannot be followed"
+		why := "the unit reads its environment from " + quote.Shell(file) + ", which cannot be followed"
 		return &transport.Error{Host: r.host, Kind: transport.BadName, Text: why}
 	}
 	names, err := r.run("ls", "-1", path.Clean(dir))
@@ -82,33 +83,4 @@ var variableName = lazy.Regexp(`^\w+$`)
 // unquoted strips quotes and backslashes.
 func unquoted(text string) string {
 	return strings.NewReplacer(`"`, "", `'`, "", `\`, "").Replace(text)
-}
-
-// splitWords splits a systemctl list at unquoted spaces.
-func splitWords(text string) []string {
-	var out []string
-	var word strings.Builder
-	var within rune
-	escaped := false
-	for _, r := range text + " " {
-		switch {
-		case escaped:
-			escaped = false
-			word.WriteRune(r)
-		case r == '\\':
-			escaped = true
-		case within == 0 && (r == '"' || r == '\''):
-			within = r
-		case r == within:
-			within = 0
-		case r == ' ' && within == 0:
-			if word.Len() > 0 {
-				out = append(out, word.String())
-			}
-			word.Reset()
-		default:
-			word.WriteRune(r)
-		}
-	}
-	return out
 }

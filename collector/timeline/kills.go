@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Kill is galeratop's own kill of a server, of which the server's log has no word.
@@ -21,7 +22,7 @@ func (s *study) ownKill(n *node, run *errorlog.Run, later []*event, found *error
 	for _, k := range s.Kills {
 		beforeNext := next == nil || k.Done.Truncate(time.Second).Compare(next.At) <= 0 // MariaDB logs whole seconds
 		if k.Node == n.name && !k.Done.Before(run.Last) && beforeNext {
-			found.Cause = errorlog.CauseByID(errorlog.CauseOwnKill)
+			found.Cause = errorlog.CauseByID(model.CauseOwnKill)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 )
@@ -184,7 +183,7 @@ func TestTheLoserOfAVoteIsNamedOnce(t *testing.T) {
 	}
 	db1.say("ERROR", "WSREP: Inconsistency detected: Inconsistent by consensus on %s:42", history)
 	c := only(t, readLogs(t, db1, db2, db3), TopicVote)
-	if c.Nodes[0] != "db1" || *c.Seqno != 42 || c.Cause != errorlog.CauseOutvoted {
+	if c.Nodes[0] != "db1" || *c.Seqno != 42 || c.Cause != model.CauseOutvoted {
 		t.Errorf("%+v", c)
 	}
 }

@@ -51,7 +51,7 @@ func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote error
 	if vote.Known() {
 		c.Seqno = &vote.Seqno
 	}
-	c.setCause(errorlog.CauseByID(errorlog.CauseOutvoted))
+	c.setCause(errorlog.CauseByID(model.CauseOutvoted))
 }
 
 func (s *study) otherVotes(held []*event, lost map[errorlog.Position]bool) []Conclusion {

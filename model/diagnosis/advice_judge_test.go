@@ -116,7 +116,7 @@ func TestTheSideThatIsKeptIsNotRebuiltAndTheOtherNotStarted(t *testing.T) {
 }
 
 func TestACureFromALogIsJudged(t *testing.T) {
-	cause := errorlog.CauseByID(errorlog.CauseCorrupt)
+	cause := errorlog.CauseByID(model.CauseCorrupt)
 	for donors, s := range map[bool]*model.Snapshot{true: snapshotAfter(), false: snapshotAfter(othersDonate)} {
 		n := s.Nodes[0]
 		o := model.Outage{Node: n.ID, Witness: n.Name, Effect: cause.Effect}

@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -53,7 +53,7 @@ func newExplainCommand(std *streams, res *resolver, sessions sessionBuilder) *co
 		out := explained{Advice: found, Words: found.Lines(), Columns: found.Explanation.Columns, Rows: found.Explanation.Rows}
 		for i := range found.Cures {
 			run := append([]string{"galeratop", "ddl", "--run", "-e", found.Cures[i].Change.SQL()}, targetArguments(c.Flags())...)
-			out.Commands = append(out.Commands, model.Printable(transport.Line(run), 0))
+			out.Commands = append(out.Commands, model.Printable(quote.ShellLine(run), 0))
 		}
 		if format == "json" {
 			return json.NewEncoder(std.out).Encode(out)

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
 	"github.com/galeratop/galeratop/ui/console"
@@ -103,7 +104,7 @@ func printHostCommands(w io.Writer, t *config.Target) {
 		name := t.HostOf(address)
 		show := func(what string, way transport.Transport, c transport.Command) {
 			argv, err := way.Argv(name, c)
-			text := transport.Line(argv)
+			text := quote.ShellLine(argv)
 			if err != nil {
 				text = "error: " + err.Error()
 			}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/judge"
@@ -113,12 +113,12 @@ func consoleCommand(f config.Flags, t *config.Target) string {
 		argv = append(argv, "--ssh")
 	}
 	if t.Cluster != "" {
-		return transport.Line(append(argv, t.Cluster))
+		return quote.ShellLine(append(argv, t.Cluster))
 	}
 	if f.Kube == "" {
 		argv = append(argv, t.Seeds...)
 	}
-	return transport.Line(argv)
+	return quote.ShellLine(argv)
 }
 
 // absolute leaves an empty path empty.

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/container"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // Change is a command that modifies named files of a stopped server, or copies its data.
@@ -100,7 +101,7 @@ func Clear(d *host.Data, names []string) Change {
 }
 
 // Line returns the command as a user would type it.
-func (c *Change) Line() string { return transport.Line(c.Argv) }
+func (c *Change) Line() string { return quote.ShellLine(c.Argv) }
 
 // Apply makes the change after rechecking that the server is stopped, no transfer is running, the directory is the
 // planned one and looks like a data directory, the files are regular, and the target does not exist. After an *Error

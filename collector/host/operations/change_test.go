@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -66,7 +67,7 @@ func (d *disk) read(name string) string {
 func (d *disk) way() transport.Transport {
 	run := func(ctx context.Context, _ string, argv []string, stdout, stderr io.Writer) (int, error) {
 		d.mutex.Lock() // Inspect runs commands concurrently
-		d.ran = append(d.ran, transport.Line(argv))
+		d.ran = append(d.ran, quote.ShellLine(argv))
 		d.mutex.Unlock()
 		switch argv[0] {
 		case "ps":
@@ -297,7 +298,7 @@ func FuzzChangesStayInTheirDirectory(f *testing.F) {
 		} {
 			for _, word := range c.Argv[1:] {
 				if strings.HasPrefix(word, "/") && !strings.HasPrefix(word, dir+"/") ||
-					transport.Quote(word) != word && !strings.HasPrefix(word, "s/^safe") {
+					quote.Shell(word) != word && !strings.HasPrefix(word, "s/^safe") {
 					t.Errorf("%q in %q", word, c.Argv)
 				}
 			}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -224,7 +225,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 	for i, word := range way.Prefix {
 		way.Prefix[i] = strings.ReplaceAll(word, "{host}", hosttest.Loopback)
 	}
-	way.Prefix = append(way.Prefix, "env", transport.Quote(local.Prefix[1]), "GALERATOP_NODE={host}")
+	way.Prefix = append(way.Prefix, "env", quote.Shell(local.Prefix[1]), "GALERATOP_NODE={host}")
 	s := inspectNode(t, way, n)
 	g, err := n.Grastate()
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/collector/host"
-	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 var (
@@ -154,7 +154,7 @@ func TestSomeLayoutsAreOnlyCopied(t *testing.T) {
 func TestTheCopyBeforeAMoveIsAwaited(t *testing.T) {
 	d := newMovableDisk(t)
 	data := d.look().Data.Value
-	d.processes += " 77 D cp " + transport.Line(new(Move(&data, aStamp)).beforeMove("mysql")[1].Argv) + "\n"
+	d.processes += " 77 D cp " + quote.ShellLine(new(Move(&data, aStamp)).beforeMove("mysql")[1].Argv) + "\n"
 	if err := d.apply(MoveStateAside(&data, aStamp)); !refusedFor(err, "copy-running: 77") {
 		t.Errorf("want the refusal copy-running, got %v", err)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // StepResult is an executed command with its output.
@@ -42,9 +43,9 @@ func (s *Service) Do(
 			return done, err
 		}
 		c.OnLine = line
-		d := StepResult{Line: transport.Line(c.Argv)}
+		d := StepResult{Line: quote.ShellLine(c.Argv)}
 		if argv, err := way.Argv(name, c); err == nil {
-			d.Line = transport.Line(argv)
+			d.Line = quote.ShellLine(argv)
 		}
 		// A step that names the host runs locally.
 		at := name

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -50,7 +51,7 @@ func RecoverLines(facts host.Facts) []string {
 	all := recoverArgs(facts)
 	out := make([]string, len(all))
 	for i, argv := range all {
-		out[i] = transport.Line(argv)
+		out[i] = quote.ShellLine(argv)
 	}
 	return out
 }
@@ -67,7 +68,7 @@ func recoverArgs(facts host.Facts) [][]string {
 				"--socket=/tmp/recovery.sock", "--pid-file=/tmp/recovery.pid") // it is the entrypoint that prepares /run
 		}
 		named := facts.DefaultsFile + facts.GroupSuffix
-		if named != "" && (!r.files || r.evaluates && !transport.PlainWord(named)) {
+		if named != "" && (!r.files || r.evaluates && !quote.IsShellWord(named)) {
 			continue
 		}
 		argv := host.WithDefaults(r.argv, &facts)
@@ -108,7 +109,7 @@ func Recover(
 		p, err := host.ParseRecovered(string(out.Stderr) + "\n" + string(out.Stdout))
 		if err != nil {
 			return none, &transport.Error{
-				Host: name, Kind: transport.Failed, Command: transport.Line(argv), Begun: true,
+				Host: name, Kind: transport.Failed, Command: quote.ShellLine(argv), Begun: true,
 				Text: err.Error() + "; without wsrep_on in its option files, the server does not recover one",
 			}
 		}

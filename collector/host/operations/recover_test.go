@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
@@ -39,7 +38,7 @@ func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 
 func TestAFullDiskExplainsARecoveryThatFailsWithoutACause(t *testing.T) {
 	for free, want := range map[string]transport.Error{
-		"0": {Kind: transport.StartBlocked, Cause: errorlog.CauseSpace}, "900000": {Kind: transport.Failed},
+		"0": {Kind: transport.StartBlocked, Cause: model.CauseSpace}, "900000": {Kind: transport.Failed},
 	} {
 		way := fakeHost(t, `case "$*" in galera_recovery) echo "WSREP: Failed to recover position: ''" >&2; exit 1;;
 "ps "*) echo 1 S init;; "df -Pk /tmp") echo tmpfs 1000000 1 `+free+` 9% /tmp;; esac`)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -22,7 +23,7 @@ func lines(t *testing.T, s *Service, op Operation) string {
 		if step.Timeout <= 0 {
 			t.Errorf("%s has no limit", op)
 		}
-		out = append(out, transport.Line(step.Argv))
+		out = append(out, quote.ShellLine(step.Argv))
 	}
 	return strings.Join(out, "; ")
 }
@@ -76,7 +77,7 @@ func TestACommandThatNamesTheHostRunsHere(t *testing.T) {
 			t.Fatal(err)
 		}
 		argv, err := way.Argv("db1", c)
-		if err != nil || transport.Line(argv) != want {
+		if err != nil || quote.ShellLine(argv) != want {
 			t.Errorf("%q %v, want %s", argv, err, want)
 		}
 		if _, _, err := steps[0].Route(transport.Transport{Prefix: []string{"ssh", "{host}"}}, "-x"); op == Start &&
@@ -164,7 +165,7 @@ func TestTheRuntimeIsAskedOnTheHostOfTheContainer(t *testing.T) {
 		t.Fatal(err)
 	}
 	through, c, _ := steps[0].Route(way, "a")
-	if argv, err := through.Argv("a", c); err != nil || transport.Line(argv) != "ssh a sudo -n docker start one" {
+	if argv, err := through.Argv("a", c); err != nil || quote.ShellLine(argv) != "ssh a sudo -n docker start one" {
 		t.Errorf("%q, %v", argv, err)
 	}
 	if _, err := way.Argv("b", c); transport.KindOf(err) != transport.BadName || ContainerService(way, "b", nil) != nil {
@@ -176,7 +177,7 @@ func TestACommandThatNamesTheHostStaysInTheSimulation(t *testing.T) {
 	way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: new(heldHost).run}
 	step := Step{Command: transport.Command{Argv: []string{"docker", "start", "{host}"}}, Local: true}
 	got, c, err := step.Route(way, "db1")
-	if err != nil || got.Through == nil || transport.Line(c.Argv) != "docker start db1" {
+	if err != nil || got.Through == nil || quote.ShellLine(c.Argv) != "docker start db1" {
 		t.Errorf("%+v %+v %v", got, c, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 )
@@ -46,7 +47,7 @@ func (w Transport) explainExit(name string, c Command, out *Output, code int, in
 // explain converts the failure to an *Error.
 func (f *failure) explain() error {
 	e := &Error{
-		Host: f.host, Command: Line(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out),
+		Host: f.host, Command: quote.ShellLine(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out),
 		Begun: true,
 	}
 	e.inner = f.inner

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/host/container"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
 )
 
@@ -168,7 +169,7 @@ func (e *Engine) runInHelper(ctx context.Context, c *container.Container, comman
 	if command.OnlyReads && c.HostNetwork {
 		options = append(options, hostNetwork)
 	}
-	inner := Line(command.Argv)
+	inner := quote.ShellLine(command.Argv)
 	argv := e.helper(c, options...)
 	if command.OnlyReads { // a runtime that is killed on the way leaves the helper behind, so that has to end by itself
 		ctx = context.WithoutCancel(ctx)
@@ -240,7 +241,7 @@ func (v *visit) run(ctx context.Context, w Transport, name string, c Command) (_
 		return nil, false, nil
 	}
 	v.idle.Stop()
-	out, code, err := v.shell.run(ctx, "env "+Line(c.Argv), c.timeout())
+	out, code, err := v.shell.run(ctx, "env "+quote.ShellLine(c.Argv), c.timeout())
 	if err != nil {
 		v.single = true
 		v.close()

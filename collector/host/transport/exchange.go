@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/collector/tunnel"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model/access"
 )
 
@@ -43,7 +44,7 @@ func (w Transport) routeTo(ctx context.Context, name string, c Command) (*route,
 	}
 	if refused, ok := errors.AsType[*Error](err); ok && w.Admit != nil {
 		own := *refused // of a command that was to show who the host is
-		own.Command, own.Begun, own.MayStillRun = Line(c.Argv), false, false
+		own.Command, own.Begun, own.MayStillRun = quote.ShellLine(c.Argv), false, false
 		return nil, &own
 	}
 	if err != nil || w.Through != nil || w.shells() == 0 {
@@ -56,7 +57,7 @@ func (w Transport) routeTo(ctx context.Context, name string, c Command) (*route,
 	}
 	r.access, err = w.Logins.Access(ctx, login)
 	if failed, ok := errors.AsType[*tunnel.LoginError](err); ok {
-		e := &Error{Host: name, Command: Line(c.Argv), Text: failed.Text}
+		e := &Error{Host: name, Command: quote.ShellLine(c.Argv), Text: failed.Text}
 		e.setUnreachable(failed.Text)
 		e.Begun = false
 		return nil, e

@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // If a workstation vanishes, sshd may keep its sessions for hours. So on the host, a filter stands before the input of
@@ -34,7 +36,7 @@ func behindFilter(line, linger string) string {
 		`[ "$data" = "` + endOfInput + `" ] && exit; printf %b "$data" || exit; done; ` + linger
 	return fmt.Sprintf(`shell=sh limit=; command -v bash >/dev/null && shell="bash --posix" limit="-t %.0f"; `+
 		`$shell -c %s sh "$limit" 2>/dev/null | { read -r filter; %s; c=$?; kill -s URG $filter 2>/dev/null; exit $c; }`,
-		heartbeatLimit.Seconds(), Quote(filter), line)
+		heartbeatLimit.Seconds(), quote.Shell(filter), line)
 }
 
 // feedFilter passes input on to the filter after a preamble, and sends a heartbeat whenever there is none.

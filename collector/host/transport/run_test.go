@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 )
 
@@ -99,7 +100,7 @@ func TestACommandThatHangsIsKilledWithWhatItStarted(t *testing.T) {
 	hosttest.Must(t, err)
 	defer func() { _ = syscall.Close(fd) }()
 
-	_, e := timeOut(t, "exec 3>"+Quote(fifo)+"; sh -c 'echo ready; sleep 60; echo alive >&3' 2>/dev/null & wait")
+	_, e := timeOut(t, "exec 3>"+quote.Shell(fifo)+"; sh -c 'echo ready; sleep 60; echo alive >&3' 2>/dev/null & wait")
 	if !strings.Contains(e.Error(), "did not finish within "+e.Limit.String()+" and was killed: ready") {
 		t.Error(e)
 	}
@@ -134,7 +135,7 @@ func TestEndlessOutputIsCutButRead(t *testing.T) {
 func TestAScriptThatIsInterruptedCleansUp(t *testing.T) {
 	mark := filepath.Join(t.TempDir(), "new-cluster")
 	// Like galera_new_cluster: create a marker, and remove it on exit.
-	_, _ = timeOut(t, "m="+Quote(mark)+
+	_, _ = timeOut(t, "m="+quote.Shell(mark)+
 		`; trap 'rm -f "$m"' EXIT; trap 'exit 1' HUP INT TERM; : >"$m"; sleep 60 & echo ready; wait`)
 	if _, err := os.Stat(mark); err == nil {
 		t.Error("the mark stays: the next start would bootstrap a cluster")

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
 )
 
@@ -223,7 +224,7 @@ func (s *Session) AskSpace(ctx context.Context, dir string) error {
 		return err
 	}
 	// A broken pipe shows in the next answer, with its cause.
-	_, _ = io.WriteString(s.in, "(set -f; echo "+s.mark+spaceTag+" $(timeout -s KILL 5 "+Line(argv)+")) 2>/dev/null &\n")
+	_, _ = io.WriteString(s.in, "(set -f; echo "+s.mark+spaceTag+" $(timeout -s KILL 5 "+quote.ShellLine(argv)+")) 2>/dev/null &\n")
 	return nil
 }
 
@@ -239,7 +240,7 @@ func (s *Session) ask(ctx context.Context, argv []string, glob string) (string, 
 		return s.simulate(ctx, argv, glob)
 	}
 	request := "ask\n" // most questions repeat the last one
-	if command := Line(argv) + " " + glob; command != s.defined {
+	if command := quote.ShellLine(argv) + " " + glob; command != s.defined {
 		s.defined = command
 		request = "ask() { LC_ALL=C " + command + " 2>/dev/null </dev/null; echo " + s.mark + "; jobs >/dev/null; }; ask\n"
 	}

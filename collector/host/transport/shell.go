@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/quote"
 )
 
 // program classifies how a program in a prefix treats its arguments.
@@ -80,39 +82,11 @@ func runnable(word string) bool {
 	return !strings.Contains(word, "/") || dir == "bin" || dir == "sbin"
 }
 
-// PlainWord reports whether a word needs no quoting in any shell. "=" is safe only in an option; elsewhere it could be
-// an assignment.
-func PlainWord(word string) bool {
-	return word != "" && strings.IndexFunc(word, func(r rune) bool {
-		return !isAlphanumeric(r) && !strings.ContainsRune("-_./:@%+,", r) && (r != '=' || word[0] != '-')
-	}) < 0
-}
-
 // quoted quotes every argument for a POSIX shell.
 func quoted(command []string) []string {
 	out := slices.Clone(command)
 	for i, word := range out {
-		out[i] = Quote(word)
+		out[i] = quote.Shell(word)
 	}
 	return out
-}
-
-// Quote quotes text as one word for a POSIX shell.
-func Quote(word string) string {
-	if PlainWord(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-}
-
-// Line formats a command as a user would type it.
-func Line(argv []string) string {
-	words := quoted(argv)
-	for i, word := range argv {
-		// After the program name, "=" is not an assignment.
-		if i > 0 && strings.IndexByte(word, '=') > 0 && PlainWord("-"+word) {
-			words[i] = word
-		}
-	}
-	return strings.Join(words, " ")
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
 )
 
@@ -86,7 +87,7 @@ func (s *suspects) check(ctx context.Context, w Transport, name string, c Comman
 	if p.err == nil {
 		return nil
 	}
-	return &Error{Host: name, Kind: Unreachable, Command: Line(c.Argv), Text: p.err.Text, silent: true}
+	return &Error{Host: name, Kind: Unreachable, Command: quote.ShellLine(c.Argv), Text: p.err.Text, silent: true}
 }
 
 func (s *suspects) runProbe(ctx context.Context, w Transport, name string, h *suspect, p *probe) {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model/access"
 )
 
@@ -52,7 +53,7 @@ func (w Transport) runOrReuse(ctx context.Context, name string, c Command, answe
 	if _, err := w.routeTo(ctx, name, c); err != nil {
 		return &Output{}, err
 	}
-	key, own := [...]string{name, c.As, Line(c.Argv)}, &sharedAnswer{done: make(chan struct{}), at: time.Now()}
+	key, own := [...]string{name, c.As, quote.ShellLine(c.Argv)}, &sharedAnswer{done: make(chan struct{}), at: time.Now()}
 	defer close(own.done)
 	stored, _ := answers.LoadOrStore(key, own)
 	if earlier, ok := stored.(*sharedAnswer); ok && earlier != own {

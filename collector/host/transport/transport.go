@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/sudoers"
 	"github.com/galeratop/galeratop/collector/tunnel"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model/access"
 )
 
@@ -135,7 +136,7 @@ func (w Transport) Argv(name string, c Command) ([]string, error) {
 	for _, word := range w.Prefix {
 		argv = append(argv, w.fill(word, name, c.timeout()))
 	}
-	if w.MakesRoot() && PlainWord(c.As) {
+	if w.MakesRoot() && quote.IsShellWord(c.As) {
 		argv = append(argv, "-u", c.As)
 	}
 	return append(argv, words...), nil
@@ -189,9 +190,9 @@ func (w Transport) escape(name string, words []string) (out []string, why string
 	}
 	if !known {
 		for _, word := range words {
-			if !PlainWord(word) {
+			if !quote.IsShellWord(word) {
 				return nil, fmt.Sprintf("%s may pass arguments to a shell, and %s is not safe in one; use ssh, docker or kubectl",
-					path.Base(w.Prefix[0]), Quote(word))
+					path.Base(w.Prefix[0]), quote.Shell(word))
 			}
 		}
 	}
@@ -221,7 +222,7 @@ func CheckName(name string) string {
 	}
 	for _, r := range name {
 		if !isAlphanumeric(r) && !strings.ContainsRune("-._:", r) && (r != '%' || !strings.Contains(name, "::")) {
-			return "a host's name cannot contain " + Quote(string(r))
+			return "a host's name cannot contain " + quote.Shell(string(r))
 		}
 	}
 	return ""

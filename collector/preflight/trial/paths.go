@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host"
-	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
@@ -113,7 +113,7 @@ func (t *trial) dataFiles(ctx context.Context) {
 	if t.dataDir == "" {
 		return
 	}
-	cure := "Give the data directory to the server's user: " + transport.Line([]string{"chown", "-R", t.account.name + ":", t.dataDir})
+	cure := "Give the data directory to the server's user: " + quote.ShellLine([]string{"chown", "-R", t.account.name + ":", t.dataDir})
 	if why := t.account.obstacle(ctx, t.dataDir, write); why != "" {
 		cure = "Correct datadir, or make " + t.dataDir + " and give it to " + t.account.name + "."
 		t.Faults = append(t.Faults, Fault{Option: "datadir", Text: "its datadir " + t.dataDir + " " + why, Cure: cure})

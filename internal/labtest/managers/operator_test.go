@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
@@ -46,7 +45,7 @@ func drawPodIncident(seed uint64) podIncident {
 func (i *podIncident) trueCauses() []string {
 	all := []string{
 		"", model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CausePodDeleted, model.CausePodWaits,
-		model.CauseProbe, model.CauseProbeNonPrimary, model.CauseProbeSST, model.CauseExited, errorlog.CauseKilled,
+		model.CauseProbe, model.CauseProbeNonPrimary, model.CauseProbeSST, model.CauseExited, model.CauseKilled,
 		model.CauseSameUUID, // a pod is back before the others have forgotten it
 		model.CauseNotLast,  // the pod that it has bootstrapped is killed before the others are ready
 	}
@@ -54,7 +53,7 @@ func (i *podIncident) trueCauses() []string {
 		all = append(all, "no-donor") // the only other member already serves a joiner
 	}
 	if i.crash {
-		all = append(all, errorlog.CauseCrashed)
+		all = append(all, model.CauseCrashed)
 	}
 	switch i.volume {
 	case "is full":
@@ -117,7 +116,7 @@ func (r *podRound) keepMostRows(pods []string) {
 // lostItsDonor reports whether an outage is a broken transfer, and the kubelet has stopped its donor just before.
 // The operator's recovery restarts donors too.
 func (r *podRound) lostItsDonor(o model.Outage) bool {
-	if o.Cause != errorlog.CauseDonorLeft && o.Cause != errorlog.CauseSSTBroke {
+	if o.Cause != model.CauseDonorLeft && o.Cause != model.CauseSSTBroke {
 		return false
 	}
 	stops := r.kubectl("get", "events", "--field-selector=reason=Killing,involvedObject.name="+o.Donor,

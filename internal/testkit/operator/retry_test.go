@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/model"
 )
 
 // sitting is a recovery that a test follows, up to the points where something has to be mended.
@@ -144,12 +144,12 @@ func TestEachFailedStartIsAskedAbout(t *testing.T) {
 					sleep(ctx, time.Minute)
 				}
 				s := sit(ctx, t, a)
-				first := s.expectQuestion(ctx, errorlog.CauseLibrary)
+				first := s.expectQuestion(ctx, model.CauseLibrary)
 				if cold && s.person.answers > 0 {
 					t.Errorf("the cause does not come first:\n%s", s.person.transcript())
 				}
 				s.sayMended(first)
-				second := s.expectQuestion(ctx, errorlog.CauseLibrary)
+				second := s.expectQuestion(ctx, model.CauseLibrary)
 				s.sayMended(first)
 				if s.Next().ID() != second.ID() {
 					t.Error("an answer about the attempt before counts")
@@ -187,7 +187,7 @@ func TestAFailedBootstrapIsAskedAbout(t *testing.T) {
 		a.Do(ctx, Stop, "db1")
 		a.breakLibrary("db1")
 		s := sit(ctx, t, a)
-		m := s.expectQuestion(ctx, errorlog.CauseLibrary)
+		m := s.expectQuestion(ctx, model.CauseLibrary)
 		a.configure("db1", "wsrep_provider")
 		s.sayMended(m)
 		s.expectHealed(ctx, a)
@@ -210,7 +210,7 @@ func TestAPlanIsNotRunAfterAnotherFailure(t *testing.T) {
 	onSimulator(t, func(ctx context.Context, t *testing.T, a *simulated) {
 		a.breakLibrary("db3")
 		s := sit(ctx, t, a)
-		o, err := s.Runner.Order(ctx, s.expectQuestion(ctx, errorlog.CauseLibrary).Node, false)
+		o, err := s.Runner.Order(ctx, s.expectQuestion(ctx, model.CauseLibrary).Node, false)
 		if err != nil {
 			t.Fatal(err)
 		}
