@@ -194,7 +194,9 @@ func (r *Runner) RecordRefusal(n *model.Node, action string, after *inventory.Re
 	r.record(n, action, after, model.Outage{}, said)
 }
 
-func (r *Runner) record(n *model.Node, action string, after *inventory.Reading, why model.Outage, said string) *Attempt {
+func (r *Runner) record(
+	n *model.Node, action string, after *inventory.Reading, why model.Outage, said string,
+) *Attempt {
 	a := &Attempt{Action: action, Ended: r.Options.Clock(), Why: why, name: n.OwnName(), logs: after.LogMark()}
 	if !a.Why.Explained() && said != "" {
 		a.Why.Witness, a.Why.File, a.Why.Line, a.Why.At = a.name, "the command", model.Printable(said, 500), time.Time{}

@@ -57,7 +57,10 @@ func runningHost(n *model.Node) *inventory.Reading {
 	state.Options.Value.Values = map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "wsrep_cluster_name": "shop"}
 	state.Data.Value = host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 1 << 30, ParentDisk: disk}
 	service := &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Unit: "mariadb"}
-	return &inventory.Reading{Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB, Service: service, State: state}
+	return &inventory.Reading{
+		Node: n.ID, At: actiontest.Noon, Flavour: model.FlavourMariaDB, Service: service,
+		State: state,
+	}
 }
 
 // stop ends the servers of members in order.

@@ -16,8 +16,9 @@ import (
 // CodeNoPrivilege refuses a plan for which the account certainly lacks a privilege.
 const CodeNoPrivilege = "no-privilege"
 
-// CheckPrivileges adds the precondition that the account may send the statements of these steps. What cannot be told goes to the
-// plan's unknowns instead and refuses nothing: the server has the last word, and an emergency must not wait for it.
+// CheckPrivileges adds the precondition that the account may send the statements of these steps. What cannot be told
+// goes to the plan's unknowns instead and refuses nothing: the server has the last word, and an emergency must not wait
+// for it.
 func (p *Plan) CheckPrivileges(s *model.Snapshot, steps []Step) {
 	var f findings
 	for i := range steps {
@@ -33,7 +34,8 @@ func (p *Plan) CheckPrivileges(s *model.Snapshot, steps []Step) {
 	switch {
 	case len(f.grants) > 0:
 		c.Verdict, c.Code = Failed, CodeNoPrivilege
-		c.Evidence = "the account lacks a privilege on " + humanize.And(f.lacking) + ". An administrator can run: " + strings.Join(f.grants, "; ")
+		c.Evidence = "the account lacks a privilege on " + humanize.And(f.lacking) + ". An administrator can run: " +
+			strings.Join(f.grants, "; ")
 		if slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "no-writes" }) {
 			c.Evidence += ". But a GRANT waits while writes stand: use another account, or act on the host"
 		}

@@ -43,7 +43,8 @@ func TestWhatAStatementNeedsDependsOnTheServer(t *testing.T) {
 		p := planFor(c.server, &model.Grants{Account: "`a`@`%`", Global: map[string]bool{c.has: true}}, c.sql)
 		ok := len(p.Checks) == 1 && p.Checks[0].Verdict == actions.Met
 		if c.lacks != "" {
-			ok = p.RefusalCode() == actions.CodeNoPrivilege && strings.HasSuffix(p.Refusal(), ": GRANT "+c.lacks+" ON *.* TO `a`@`%`")
+			ok = p.RefusalCode() == actions.CodeNoPrivilege &&
+				strings.HasSuffix(p.Refusal(), ": GRANT "+c.lacks+" ON *.* TO `a`@`%`")
 		}
 		if !ok || p.Unknowns() != nil {
 			t.Errorf("%s with %s on %d: %+v, %q", c.sql, c.has, c.server.Release, p.Checks, p.Unknowns())

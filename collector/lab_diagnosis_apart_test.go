@@ -69,7 +69,8 @@ func mergedByIST(t *testing.T, c *cluster.Cluster) {
 	}
 	// A console without host access learns of it from the shared store.
 	book := filepath.Join(t.TempDir(), "apart.json")
-	first := watch(t, Options{Seeds: c.Addresses(), Driver: w.options.Driver, Log: w.options.Log, Apart: splitbrain.New(book)})
+	first := watch(t,
+		Options{Seeds: c.Addresses(), Driver: w.options.Driver, Log: w.options.Log, Apart: splitbrain.New(book)})
 	first.expect(merged)
 	first.stop()
 	second := watch(t, Options{Seeds: c.Addresses()[:1], Driver: w.options.Driver, Apart: splitbrain.New(book)})

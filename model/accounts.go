@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// ClientsByAccount counts the connections of a node's clients. If its process list is cut, they are the server's own count.
+// ClientsByAccount counts the connections of a node's clients. If its process list is cut, they are the server's own
+// count.
 // whole is false while that is missing or outdated: the counts are then too low, and not in proportion.
 func (n *Node) ClientsByAccount() (counts map[string]Clients, whole bool) {
 	list := &n.Sample.Processes

@@ -1,6 +1,7 @@
 package model
 
-// ProcessFinder returns n.Process for a caller that will look up so many threads. An index pays off for more than a few.
+// ProcessFinder returns n.Process for a caller that will look up so many threads. An index pays off for more than a
+// few.
 func (n *Node) ProcessFinder(lookups int) func(id uint64) *Process {
 	const few = 30
 	if lookups <= few {

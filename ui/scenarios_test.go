@@ -22,7 +22,8 @@ func task(t *testing.T, scenario string, width, height int, do func(*labScreen, 
 		}
 		t.Cleanup(func() { _ = sim.Close() })
 		opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Output: io.Discard}
-		do(onScreen(t, width, height, t.TempDir()+"/audit.jsonl", sim.Addresses()[:1], sim.Driver, inventory.Hosts{}, opt), sim)
+		do(onScreen(t, width, height, t.TempDir()+"/audit.jsonl", sim.Addresses()[:1], sim.Driver, inventory.Hosts{}, opt),
+			sim)
 	})
 }
 

@@ -234,7 +234,10 @@ func hostsOf(sim *demo.Cluster, first func(name string, argv []string) error) in
 		}
 		return sim.RunOnHost(ctx, name, argv, stdout, stderr)
 	}
-	return inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: sim.HostOf}
+	return inventory.Hosts{
+		Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: through},
+		Name:      sim.HostOf,
+	}
 }
 
 // TestSimulatedServersAreRestartedOneAfterTheOtherFromTheKeyboard lets the first

@@ -111,7 +111,9 @@ func planOnAll(s *model.Snapshot, session actions.Session, action, title string,
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	}
 	members, ruling := s.Members(), judge.Of(s)
-	i := slices.IndexFunc(members.Nodes, func(n *model.Node) bool { return ruling.Reason(n.ID, model.PoolWrites) == judge.Synced })
+	i := slices.IndexFunc(members.Nodes, func(n *model.Node) bool {
+		return ruling.Reason(n.ID, model.PoolWrites) == judge.Synced
+	})
 	if i < 0 {
 		p.Reject(actions.NewRefusal(actions.CodeUnreachable, "no node takes writes"))
 		return p

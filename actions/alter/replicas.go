@@ -46,7 +46,9 @@ func (f *AtOnce) planRepetition(s *model.Snapshot, session actions.Session) *act
 	p.AddRisk(FailsCommits)
 	p.AddEffect("The nodes have the change, and only write the statement to their binary logs.")
 	// Its lock on the table admits readers and writers, so it aborts no open transaction.
-	notes := slices.DeleteFunc(slices.Clone(f.notes), func(n ddlimpact.Note) bool { return n.Code == ddlimpact.Transaction })
+	notes := slices.DeleteFunc(slices.Clone(f.notes), func(n ddlimpact.Note) bool {
+		return n.Code == ddlimpact.Transaction
+	})
 	f.addObstacles(p, notes)
 	return p
 }

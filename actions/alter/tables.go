@@ -126,7 +126,8 @@ func (all Copies) Known() actions.Check {
 			return actions.Unproven(text, why).RefusedAs("table-unread")
 		}
 	}
-	return actions.Require(len(all) > 0, text, "it was read on "+humanize.Count(len(all), "node")).RefusedAs("table-unread")
+	return actions.Require(len(all) > 0, text,
+		"it was read on "+humanize.Count(len(all), "node")).RefusedAs("table-unread")
 }
 
 // MayAlter requires that the account is not known to lack the privilege.

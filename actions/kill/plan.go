@@ -311,5 +311,6 @@ func span(d time.Duration) string {
 }
 
 func isOfBackup(n *model.Node, p *model.Process) bool {
-	return threads.BackupOf(n.Sample, p) != nil || (threads.HeldGlobally(n) && threads.BackupOfServerLock(n.Sample, p) != nil)
+	return threads.BackupOf(n.Sample, p) != nil ||
+		(threads.HeldGlobally(n) && threads.BackupOfServerLock(n.Sample, p) != nil)
 }

@@ -56,7 +56,8 @@ func (s *Selector) expression() string {
 	case s.Idle:
 		return user + " command=Sleep"
 	case s.Table != "":
-		reads := " shape:" + threadfilter.Quote(overload.Selects.String()) + " !shape:" + threadfilter.Quote(overload.Locks.String())
+		reads := " shape:" + threadfilter.Quote(overload.Selects.String()) + " !shape:" +
+			threadfilter.Quote(overload.Locks.String())
 		return user + " table=" + threadfilter.Quote(s.Table) + reads
 	}
 	return user + " shape=" + threadfilter.Quote(s.Form)
@@ -99,5 +100,7 @@ func (s *Selector) NodesIn(in *model.Snapshot) []*model.Node {
 
 // Busy returns the nodes on which the load was seen.
 func (s *Selector) Busy(in *model.Snapshot) []*model.Node {
-	return model.NodesWhere(in.Nodes, func(n *model.Node) bool { return n.Sample != nil && slices.Contains(s.Nodes, n.ID) })
+	return model.NodesWhere(in.Nodes, func(n *model.Node) bool {
+		return n.Sample != nil && slices.Contains(s.Nodes, n.ID)
+	})
 }

@@ -21,7 +21,10 @@ const CodeInCall = "inside-procedure"
 
 func init() {
 	actions.Register(
-		&actions.Action{ID: model.StopStatement, Independent: true, Concurrent: true, Replan: Unchanged, Execute: executeKills},
+		&actions.Action{
+			ID: model.StopStatement, Independent: true, Concurrent: true, Replan: Unchanged,
+			Execute: executeKills,
+		},
 		&actions.Action{ID: model.CloseIdle, Independent: true, Concurrent: true, Replan: Unchanged, Execute: executeKills},
 	)
 }

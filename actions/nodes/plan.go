@@ -39,7 +39,9 @@ func (row *nodeRow) appliesTo(n *model.Node) bool {
 
 // Plan returns the plan for an action on a node. value comes from ValueOf, or is "" if the action takes none. Recent
 // host readings can prove that unreachable members are stopped.
-func Plan(s *model.Snapshot, session actions.Session, node, id, value string, told ...*inventory.Reading) *actions.Plan {
+func Plan(
+	s *model.Snapshot, session actions.Session, node, id, value string, told ...*inventory.Reading,
+) *actions.Plan {
 	row := rowOf(id)
 	if row == nil {
 		p := &actions.Plan{Action: id, Title: id, Session: session}

@@ -108,7 +108,8 @@ func NoPrimary(c *Case) actions.Check {
 		return n.Up() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 	})
 	if len(joining) > 0 {
-		why := actions.Names(joining) + " " + humanize.Agree(len(joining), "is", "are") + " joining an unseen Primary Component"
+		why := actions.Names(joining) + " " + humanize.Agree(len(joining), "is", "are") +
+			" joining an unseen Primary Component"
 		return actions.Require(false, text, why).RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {

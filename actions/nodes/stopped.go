@@ -95,7 +95,9 @@ func (c *Case) stoppedPosition(n *model.Node) (at, lost string) {
 }
 
 // rereadHosts refreshes the host readings of unreachable nodes.
-func rereadHosts(ctx context.Context, r *actions.Run, nodes []*model.Node, told []*inventory.Reading) []*inventory.Reading {
+func rereadHosts(
+	ctx context.Context, r *actions.Run, nodes []*model.Node, told []*inventory.Reading,
+) []*inventory.Reading {
 	before := map[string]*inventory.Reading{}
 	for _, reading := range told {
 		before[reading.Node] = reading

@@ -78,6 +78,9 @@ func TestNoPlanTakesAMemberOfTheLiveViewForDead(t *testing.T) {
 func TestAHostThatIsAnotherMachineIsNotLost(t *testing.T) {
 	f := allCrashed()
 	f.unreadable(3)
-	f.Readings["db3:3306"].Err = &transport.Error{Kind: transport.Unreachable, Code: access.CodeOtherMachine, Text: "it says why"}
+	f.Readings["db3:3306"].Err = &transport.Error{
+		Kind: transport.Unreachable, Code: access.CodeOtherMachine,
+		Text: "it says why",
+	}
 	expect(t, "", f.next(), "full-crash refused words db3 is dead: no-access (db3)", "it says why")
 }

@@ -152,7 +152,10 @@ func TestASingleNode(t *testing.T) {
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 		}, "hung watch: shutting-down (db3)", []string{"has not exited", "instead hung act service-kill db3"}},
 		{"and ignores a stop, without systemd", oneStopped(), func(t fixture) {
-			t.running(3).Service = &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.NoInit, Custom: ownCommands}
+			t.running(3).Service = &operations.Service{
+				Flavour: model.FlavourMariaDB, Init: operations.NoInit,
+				Custom: ownCommands,
+			}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.IgnoredStop = map[string]bool{"db3:3306": true}
 		}, "hung watch: shutting-down (db3)", []string{"has not exited", "instead hung act service-kill db3"}},

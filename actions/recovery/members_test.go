@@ -78,7 +78,8 @@ func TestAServerThatNeedsARestartIsNotWaitedFor(t *testing.T) {
 func TestANodeThatKnowsNoOtherIsNotTheClusterIfItsLogDoes(t *testing.T) {
 	for name, f := range map[string]fixture{"stopped": allCrashed(), "running": newFixture(1)} {
 		f.Snapshot.Nodes = f.Snapshot.Nodes[:1]
-		f.Logs = map[string]*splitbrain.Log{"db1:3306": logOf(0, []model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "$(x)"}})}
+		f.Logs = map[string]*splitbrain.Log{"db1:3306": logOf(0,
+			[]model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "$(x)"}})}
 		m := f.next()
 		expect(t, name, m, "members-unknown ask words all members are stopped: former-members")
 		if !strings.HasSuffix(m.Will[0], "--ssh db1 HOST db2") {

@@ -144,7 +144,8 @@ func priceOfSST(founder *node, rest members) string {
 	text := names(rest) + " then " + humanize.Agree(len(rest), "needs", "need") + " an SST, in which " +
 		founder.dataSize() + " are copied. "
 	if method := rest[0].sstMethod(); progress.LocksDonor(method) {
-		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " + service.BackupMethod +
+		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " +
+			service.BackupMethod +
 			" can be used."
 	}
 	return text + "Writes go on meanwhile. The SST is a separate step."

@@ -350,7 +350,10 @@ func (j *rejoin) startByHand() *steps.Move {
 // logByHand shows the end of a node's log, wherever it has said that this is.
 func logByHand(n *node) steps.ManualCommand {
 	if file, _ := n.Variable("log_error"); path.IsAbs(file) {
-		return steps.ManualCommand{Node: n.Name, Line: quote.ShellLine([]string{"tail", "-n", "80", file}), Why: "what it last did"}
+		return steps.ManualCommand{
+			Node: n.Name, Line: quote.ShellLine([]string{"tail", "-n", "80", file}),
+			Why: "what it last did",
+		}
 	}
 	const line = "journalctl --no-pager -n 80 -u mariadb -u mysql -u mysqld"
 	return steps.ManualCommand{Node: n.Name, Line: line, Why: "what it last did; if log_error is set, read that file"}

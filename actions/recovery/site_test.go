@@ -61,7 +61,10 @@ func TestTheChoiceOfASideClosesTheOtherBeforeAnyHostIsRead(t *testing.T) {
 	}
 	expect(t, "then the host", w.next(), "split-brain ask read")
 
-	w.running(1).ServiceErr = &transport.Error{Host: "db1", Kind: transport.Unreachable, Text: "the connection has timed out"}
+	w.running(1).ServiceErr = &transport.Error{
+		Host: "db1", Kind: transport.Unreachable,
+		Text: "the connection has timed out",
+	}
 	w.Readings["db1:3306"].Service = &operations.Service{}
 	expect(t, "a silent host is waited for", w.next(), "split-brain watch: host-silent")
 }

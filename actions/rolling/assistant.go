@@ -146,7 +146,9 @@ func (a *Assistant) Refresh(ctx context.Context) {
 }
 
 // readHosts reads all hosts, reusing the readings that are still valid.
-func (a *Assistant) readHosts(ctx context.Context, s *model.Snapshot, cached []*inventory.Reading) []*inventory.Reading {
+func (a *Assistant) readHosts(
+	ctx context.Context, s *model.Snapshot, cached []*inventory.Reading,
+) []*inventory.Reading {
 	out := make([]*inventory.Reading, len(s.Nodes))
 	var all safe.Group
 	for i, n := range s.Nodes {

@@ -73,7 +73,8 @@ func (a *Assistant) share(ctx context.Context, p actions.Procedure) {
 	runs := slices.DeleteFunc(h.Runs, func(r actions.PastRun) bool { return r.Part != p.ID })
 	text, _ := json.Marshal(actions.History{Procedures: []actions.Procedure{p}, Runs: runs[max(0, len(runs)-1):]})
 	up := model.NodesWhere(a.Runner.Latest().Members().Nodes, (*model.Node).Up)
-	err = a.Hosts.LeaveNotes(ctx, up, func(*model.Node) hostnotes.Note { return hostnotes.Note{At: a.now(), Journal: text} })
+	err = a.Hosts.LeaveNotes(ctx, up,
+		func(*model.Node) hostnotes.Note { return hostnotes.Note{At: a.now(), Journal: text} })
 	a.unshared.Store(err != nil)
 }
 

@@ -118,7 +118,8 @@ func causeTable(causes []Cause, most, width int) string {
 	var out strings.Builder
 	for _, c := range causes[:min(len(causes), most)] {
 		text := fmt.Sprintf("%s: %s (as in seqno %d)", c.Reason, c.Why, c.Example)
-		out.WriteString(humanize.Hanging(fmt.Sprintf("%7s  ", humanize.Int(int64(c.Pieces))), model.Printable(text, 0), width))
+		out.WriteString(humanize.Hanging(fmt.Sprintf("%7s  ", humanize.Int(int64(c.Pieces))), model.Printable(text, 0),
+			width))
 	}
 	if len(causes) > most {
 		fmt.Fprintf(&out, "%7s  and %s\n", "", humanize.Count(len(causes)-most, "more cause"))

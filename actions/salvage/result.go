@@ -106,7 +106,8 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 			". Each answer may bring more back.")
 	}
 	if caches := r.Plan.rules.skippedCaches(); caches != nil && restored > 0 {
-		lines = append(lines, "After the restore, empty the application's cache: "+humanize.Some(caches)+" may have old data.")
+		lines = append(lines,
+			"After the restore, empty the application's cache: "+humanize.Some(caches)+" may have old data.")
 	}
 	if len(r.Plan.moves) > 0 && restored > 0 {
 		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")

@@ -205,7 +205,10 @@ var recoverTask = task{
 	lines: func(c *hostCase) ([]string, error) {
 		lines := operations.RecoverLines(c.facts())
 		if len(lines) == 0 {
-			return nil, &transport.Error{Kind: transport.NoTransport, Text: "no known way to recover the position of this server"}
+			return nil, &transport.Error{
+				Kind: transport.NoTransport,
+				Text: "no known way to recover the position of this server",
+			}
 		}
 		return []string{strings.Join(lines, "; or if that does not exist: ")}, nil
 	},

@@ -84,15 +84,24 @@ func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 
 // refusalCodes has the reasons whose refusal has another name.
 var refusalCodes = map[string]string{
-	preflight.ReasonOthersAlive: CodeWouldBootstrap, preflight.ReasonMembersUnknown: CodeWouldBootstrap, preflight.ReasonLeftLast: CodeWouldBootstrap,
-	preflight.ReasonBehind: CodeWouldBootstrap, preflight.ReasonNoData: CodeWouldBootstrap, preflight.ReasonPositionUnknown: CodeWouldBootstrap,
-	preflight.ReasonLostSide: CodeWouldBootstrap,
+	preflight.ReasonOthersAlive:     CodeWouldBootstrap,
+	preflight.ReasonMembersUnknown:  CodeWouldBootstrap,
+	preflight.ReasonLeftLast:        CodeWouldBootstrap,
+	preflight.ReasonBehind:          CodeWouldBootstrap,
+	preflight.ReasonNoData:          CodeWouldBootstrap,
+	preflight.ReasonPositionUnknown: CodeWouldBootstrap,
+	preflight.ReasonLostSide:        CodeWouldBootstrap,
 
-	preflight.ReasonAllDown: CodeNoPrimary, preflight.ReasonSavedView: CodeNoPrimary, preflight.ReasonNoMembers: CodeNoPrimary,
-	preflight.ReasonMemberUnreachable: CodeNoPrimary, preflight.ReasonMemberListens: CodeNoPrimary,
+	preflight.ReasonAllDown:           CodeNoPrimary,
+	preflight.ReasonSavedView:         CodeNoPrimary,
+	preflight.ReasonNoMembers:         CodeNoPrimary,
+	preflight.ReasonMemberUnreachable: CodeNoPrimary,
+	preflight.ReasonMemberListens:     CodeNoPrimary,
 
-	preflight.ReasonForecast: CodeCannotJoin, preflight.ReasonOtherName: "wrong-cluster-name", preflight.ReasonMemberExpired: "certificate-expired",
-	preflight.ReasonNoRoom: "no-room-for-sst",
+	preflight.ReasonForecast:      CodeCannotJoin,
+	preflight.ReasonOtherName:     "wrong-cluster-name",
+	preflight.ReasonMemberExpired: "certificate-expired",
+	preflight.ReasonNoRoom:        "no-room-for-sst",
 }
 
 func refusalCode(v *preflight.Verdict, bootstrapping bool) string {

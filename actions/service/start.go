@@ -254,7 +254,8 @@ func (c *hostCase) describeDonor(p *actions.Plan) {
 	copied := " while " + cmp.Or(size, "the files") + " are copied by "
 	switch {
 	case c.subject.byBackup:
-		p.AddEffect("Writes go on" + copied + BackupMethod + ". The configured " + name + " would lock the only node that takes " +
+		p.AddEffect("Writes go on" + copied + BackupMethod + ". The configured " + name +
+			" would lock the only node that takes " +
 			"writes. If the transfer fails, the unit is stopped.")
 	case method == "":
 		p.AddRisk("The SST method is unknown. With rsync, the donor takes no writes meanwhile.")

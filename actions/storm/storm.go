@@ -147,5 +147,6 @@ func ByHand(s *model.Snapshot, p *actions.Plan) []string {
 func HelpsReadOnly(s *model.Snapshot, f *model.Finding) bool {
 	isProxySQL := func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }
 	endsSessions := f.Action == model.CloseIdle && slices.ContainsFunc(s.Balancers, isProxySQL)
-	return f.Action == model.FindIndex || f.Action == model.JustExplain || f.Action == model.RefuseStatement || endsSessions
+	return f.Action == model.FindIndex || f.Action == model.JustExplain || f.Action == model.RefuseStatement ||
+		endsSessions
 }

@@ -80,7 +80,8 @@ func (sh *Shift) commandCaveats() (out []string) {
 	return out
 }
 
-// unfitWarnings names the pools that keep a node, but would also send some of the clients to one that cannot serve them.
+// unfitWarnings names the pools that keep a node, but would also send some of the clients to one that cannot serve
+// them.
 func unfitWarnings(s *model.Snapshot, node string) (out []string) {
 	ruling := judge.Of(s)
 	for i := range s.Balancers {

@@ -45,14 +45,15 @@ func (c *settingCase) every(text string, find func(*model.Node) actions.Check) a
 
 // answering requires a fresh sample of every node to change.
 func (c *settingCase) answering() actions.Check {
-	return c.every(humanize.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) actions.Check {
-		found := nodes.Answers(nodes.CaseOf(c.Snapshot, n, nil))
-		// A full node is sampled seldom, and a higher limit may be its cure. The run reads the value again.
-		if found.Verdict == actions.Met || (c.subject.name == "max_connections" && n.Up() && judge.IsFull(n)) {
-			return actions.Check{Verdict: actions.Met}
-		}
-		return found
-	})
+	return c.every(humanize.Agree(len(c.nodes), "the node answers", "all nodes answer"),
+		func(n *model.Node) actions.Check {
+			found := nodes.Answers(nodes.CaseOf(c.Snapshot, n, nil))
+			// A full node is sampled seldom, and a higher limit may be its cure. The run reads the value again.
+			if found.Verdict == actions.Met || (c.subject.name == "max_connections" && n.Up() && judge.IsFull(n)) {
+				return actions.Check{Verdict: actions.Met}
+			}
+			return found
+		})
 }
 
 // allReachable requires exactly one Primary Component, with all its nodes reachable.

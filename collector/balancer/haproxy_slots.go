@@ -50,7 +50,9 @@ func EndClosed(ctx context.Context, c Client, sessions []model.ClientOrigin) (se
 }
 
 // endClosed also returns the sessions whose server side is still open.
-func (s *session) endClosed(ctx context.Context, some []model.ClientOrigin) (sent []string, open []model.ClientOrigin, err error) {
+func (s *session) endClosed(
+	ctx context.Context, some []model.ClientOrigin,
+) (sent []string, open []model.ClientOrigin, err error) {
 	var shutdowns []string
 	shows := make([]string, len(some))
 	for i, o := range some {

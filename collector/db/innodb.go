@@ -15,8 +15,8 @@ var (
 
 const afterClients = "\n--------\nFILE I/O\n"
 
-// EngineStatusLines returns InnoDB's status text without the secrets of statements and, if private, without all that comes from
-// clients. A statement can imitate a heading, so that part ends at the last FILE I/O.
+// EngineStatusLines returns InnoDB's status text without the secrets of statements and, if private, without all that
+// comes from clients. A statement can imitate a heading, so that part ends at the last FILE I/O.
 func EngineStatusLines(text string, private bool) []string {
 	if at := clientSections.FindStringIndex(text); at != nil && private {
 		rest := ""

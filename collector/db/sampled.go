@@ -11,7 +11,8 @@ import (
 
 // This file connects to the very server that a node's sample is from, as anything must that names its threads.
 
-// ConnectSampled fails if another server answers, or if the server has restarted since, because a restart reuses thread IDs.
+// ConnectSampled fails if another server answers, or if the server has restarted since, because a restart reuses thread
+// IDs.
 func ConnectSampled(
 	ctx context.Context, driver func(address string) (*mysql.Config, error), n *model.Node,
 ) (*Session, error) {

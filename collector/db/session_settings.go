@@ -67,8 +67,8 @@ func atLeast(name string, least int) string {
 
 const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
 
-// SessionSettings makes a session ours, in one round trip. It comes before the server is identified, so each flavour gets its
-// part in a comment that the other one skips.
+// SessionSettings makes a session ours, in one round trip. It comes before the server is identified, so each flavour
+// gets its part in a comment that the other one skips.
 var SessionSettings = names + ", " + strings.Join(slices.Concat(vital, everywhere), ", ") +
 	" /*M! , " + strings.Join(onMariaDB, ", ") + " */ /*!50708 , " + strings.Join(onMySQL, ", ") + " */"
 

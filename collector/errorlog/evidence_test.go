@@ -10,7 +10,8 @@ import (
 func TestOnlyTheNewestRecordsAreKeptAndOnlyTheirOwnerReadsThem(t *testing.T) {
 	dir, first := EvidenceDir(t.TempDir()+"/audit.jsonl"), time.Date(2026, 1, 5, 3, 0, 0, 0, time.UTC)
 	for i := range mostFiles + 2 {
-		path, err := SaveEvidence(dir, &Evidence{Cluster: "shop", Node: "../db1", At: first.Add(time.Duration(i) * time.Minute)})
+		path, err := SaveEvidence(dir,
+			&Evidence{Cluster: "shop", Node: "../db1", At: first.Add(time.Duration(i) * time.Minute)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -55,9 +55,12 @@ func TestAnOutageIsExplainedByTheLastAttemptOnly(t *testing.T) {
 		"only in the journal": {
 			log: stopped, journal: starts + unit + "Wrong group definition\n" + fails, state: model.OutageFailed, cause: model.CauseOptions,
 		},
-		"last words":            {log: stopped, journal: starts + unit + "something new\n" + fails, state: model.OutageFailed, witness: "db3"},
-		"the backup tool":       {log: broken, backup: denied, state: model.OutageFailed, cause: "sst-password", witness: "db1"},
-		"the donor's disk":      {log: broken, donorFull: true, state: model.OutageFailed, cause: model.CauseSpace, witness: "db1"},
+		"last words":      {log: stopped, journal: starts + unit + "something new\n" + fails, state: model.OutageFailed, witness: "db3"},
+		"the backup tool": {log: broken, backup: denied, state: model.OutageFailed, cause: "sst-password", witness: "db1"},
+		"the donor's disk": {
+			log: broken, donorFull: true, state: model.OutageFailed, cause: model.CauseSpace,
+			witness: "db1",
+		},
 		"it waits in vain":      {log: sst, backup: denied, running: true, state: model.OutageStuck, cause: "sst-password", witness: "db1"},
 		"a transfer under way":  {log: typo + sst, running: true, state: model.OutageRunning},
 		"a loop":                {log: broken + startLog("11:00:50"), running: true, state: model.OutageRetrying, cause: "sst-stream"},

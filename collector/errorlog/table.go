@@ -23,8 +23,9 @@ var generalCauses = []Cause{
 		Traces: beside("/wsrep_sst_", ": unbound variable", ": syntax error"),
 	},
 	{
-		ID: "write-set-size", Rank: Vague, Meaning: "a transaction exceeded the size limit of a write-set or the binlog cache",
-		Cure: "Split the transaction. Or raise the limit on all nodes: wsrep_max_ws_size or max_binlog_cache_size.",
+		ID: "write-set-size", Rank: Vague,
+		Meaning: "a transaction exceeded the size limit of a write-set or the binlog cache",
+		Cure:    "Split the transaction. Or raise the limit on all nodes: wsrep_max_ws_size or max_binlog_cache_size.",
 		Traces: slices.Concat(
 			anywhere("transaction size limit (", "Maximum writeset size exceeded", "more than 'max_binlog_cache_size'"),
 			beside("more than 'max_binlog_cache_size'", "Replica SQL", "Slave SQL"),
@@ -70,7 +71,8 @@ var generalCauses = []Cause{
 		ID: model.CauseSSTBroke, Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
 		Cure: "Read the logs of both sides. If they have no other error, check the network and that [sst] is the same on both.",
 		Traces: inErrors(
-			"Error while getting data from donor", "Error while sending data to joiner", "rsync returned code", "finished with error: ",
+			"Error while getting data from donor", "Error while sending data to joiner", "rsync returned code",
+			"finished with error: ",
 			"ended without creating",
 		),
 		Interrupted: true,

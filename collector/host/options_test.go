@@ -34,7 +34,8 @@ func TestAllOptionsOfTheFilesAreReadButNoSecret(t *testing.T) {
 	got := ParseFileOptions("--max-connections=100\n--max-connections=200\n--skip-name-resolve\n--loose-innodb_io_capacity=1\n--wsrep_sst_auth=sst:hunter2\n" +
 		"--report-password=hunter2\n--wsrep_provider_options=gcs.fc_limit=16;pc.weight=2\nnoise\n--sql_mode=\n")
 	want := map[string]string{
-		"max_connections": "200", "name_resolve": "0", "innodb_io_capacity": "1", "wsrep_provider_options": "gcs.fc_limit=16;pc.weight=2", "sql_mode": "",
+		"max_connections": "200", "name_resolve": "0", "innodb_io_capacity": "1",
+		"wsrep_provider_options": "gcs.fc_limit=16;pc.weight=2", "sql_mode": "",
 	}
 	for name, value := range want {
 		if now, ok := got[name]; !ok || now != value {

@@ -8,7 +8,8 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
-// ReadOutput returns the end of what a node's container has printed, whatever its server logs to; nil if it cannot be read.
+// ReadOutput returns the end of what a node's container has printed, whatever its server logs to; nil if it cannot be
+// read.
 func ReadOutput(ctx context.Context, w transport.Transport, name string) *History {
 	r := Reader{ctx: ctx, transport: w, host: name}
 	return r.containerLog()

@@ -10,8 +10,8 @@ import (
 
 const nameLimit = 128
 
-// parsePacemaker reads the output of crm_mon --inactive as XML, of Pacemaker 1.1 or later. ok is false unless it lists the
-// resources completely. Damage after that list, as in the texts of failed operations, only ends the reading.
+// parsePacemaker reads the output of crm_mon --inactive as XML, of Pacemaker 1.1 or later. ok is false unless it lists
+// the resources completely. Damage after that list, as in the texts of failed operations, only ends the reading.
 func parsePacemaker(text string) (s PacemakerStatus, ok bool) {
 	decoder := xml.NewDecoder(strings.NewReader(document(text)))
 	decoder.Strict = false // Pacemaker 1.1 does not escape all values

@@ -47,7 +47,8 @@ func TestPacemakerThatMovesAnAddressManagesNoServer(t *testing.T) {
 	if status, ok := parsePacemaker(printed(t, "address")); !ok || status.Manager("db1") != nil {
 		t.Errorf("%v: %+v", ok, status)
 	}
-	status, _ := parsePacemaker(strings.Replace(printed(t, "address"), "ocf:heartbeat:mysql-proxy", "systemd:mariadb@shop", 1))
+	status, _ := parsePacemaker(strings.Replace(printed(t, "address"), "ocf:heartbeat:mysql-proxy", "systemd:mariadb@shop",
+		1))
 	if m := status.Manager("db1"); !m.InCharge() || m.Resource != "proxy" {
 		t.Errorf("as a unit: %+v", m)
 	}

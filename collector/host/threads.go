@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 )
 
-// ReadThreads returns the state of each thread of a process, and where it waits in the kernel. Without ps, or without the
-// right to run it as root, it is what /proc tells any user.
+// ReadThreads returns the state of each thread of a process, and where it waits in the kernel. Without ps, or without
+// the right to run it as root, it is what /proc tells any user.
 func ReadThreads(ctx context.Context, w transport.Transport, name, pid string) (string, error) {
 	if _, err := strconv.ParseUint(pid, 10, 32); err != nil {
 		return "", &transport.Error{Host: name, Kind: transport.BadName, Text: "its process is not known"}

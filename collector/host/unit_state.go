@@ -19,8 +19,8 @@ const (
 	fullState  = shortState + ",SubState,Result,NRestarts,ExecStartPre,ExecStartPost"
 )
 
-// showState asks systemd for the state of a flavour's units, and of a configured one. Any user may do that, so it needs no
-// rule in sudoers. Without D-Bus only root may, and gets the short list.
+// showState asks systemd for the state of a flavour's units, and of a configured one. Any user may do that, so it needs
+// no rule in sudoers. Without D-Bus only root may, and gets the short list.
 func showState(
 	ctx context.Context, w transport.Transport, name string, flavour model.Flavour, own string,
 ) (*transport.Output, error) {
@@ -102,8 +102,10 @@ func parseUnit(is map[string][]string) errorlog.Unit {
 	word := func(key string) string { return model.Printable(strings.TrimSpace(first(is[key])), lineLimit) }
 	restarts, _ := strconv.Atoi(word("NRestarts")) // systemd 235 and later
 	return errorlog.Unit{
-		Name: strings.TrimSuffix(word("Id"), ".service"), Load: word("LoadState"), Active: word("ActiveState"), Sub: word("SubState"),
-		Result: word("Result"), Restarts: restarts, Pre: unitCommands(is["ExecStartPre"]), Post: unitCommands(is["ExecStartPost"]),
+		Name: strings.TrimSuffix(word("Id"), ".service"), Load: word("LoadState"), Active: word("ActiveState"),
+		Sub:    word("SubState"),
+		Result: word("Result"), Restarts: restarts, Pre: unitCommands(is["ExecStartPre"]),
+		Post: unitCommands(is["ExecStartPost"]),
 	}
 }
 

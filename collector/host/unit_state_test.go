@@ -47,7 +47,8 @@ func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 			model.OutageFailed, "start-pre", "/bin/guard --now ended with exit code 3: no volume",
 		},
 		"a verdict first": {
-			failed + execLine("ExecStartPre", "no", three), strings.Replace(refusal, "no volume", "NO\nbecause\nrow 1\nrow 2\nrow 3", 1),
+			failed + execLine("ExecStartPre", "no", three),
+			strings.Replace(refusal, "no volume", "NO\nbecause\nrow 1\nrow 2\nrow 3", 1),
 			model.OutageFailed, "start-pre", ": NO because ... row 3",
 		},
 		"after a reload": {

@@ -11,8 +11,8 @@ import (
 
 // This file tells from the error log where a server stands that waits for a Primary Component.
 
-// WaitsToFollow reports whether a server waits in the non-Primary component of the leader, and would join it by IST. Such a
-// server is not Primary elsewhere, and has no writes that the leader lacks.
+// WaitsToFollow reports whether a server waits in the non-Primary component of the leader, and would join it by IST.
+// Such a server is not Primary elsewhere, and has no writes that the leader lacks.
 func WaitsToFollow(state *State, leader *model.Node) bool {
 	own, saved := leader.Status(), state.Gvwstate.Value
 	// If its last Primary view had this run of the leader, it has not gone its own way since.

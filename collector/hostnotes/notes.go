@@ -1,5 +1,5 @@
-// Package hostnotes is the format of what galeratop leaves on the hosts for a colleague's galeratop: JSON lines in a file
-// of the data directory. They are only ever appended, so two writers lose nothing.
+// Package hostnotes is the format of what galeratop leaves on the hosts for a colleague's galeratop: JSON lines in a
+// file of the data directory. They are only ever appended, so two writers lose nothing.
 package hostnotes
 
 import (

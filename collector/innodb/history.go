@@ -14,8 +14,8 @@ const maxSeen = 12
 // burstSpan is how long a burst takes in further deadlocks, which bounds their number.
 const burstSpan = 5 * time.Second
 
-// CountDeadlocks notes a reading of the server's counter. counts, which may be nil, is the last span of its other counters: in a
-// calm this one is not read for hours, and only they tell when it grew.
+// CountDeadlocks notes a reading of the server's counter. counts, which may be nil, is the last span of its other
+// counters: in a calm this one is not read for hours, and only they tell when it grew.
 // Neither Count nor Describe changes the slices that d shares with earlier readings.
 func CountDeadlocks(d *model.Deadlocks, total model.Num, counts *model.Counts, now time.Time) {
 	before, burst := d.Total, model.DeadlockBurst{From: d.Counted, To: now}

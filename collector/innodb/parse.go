@@ -35,9 +35,9 @@ const (
 	maxName    = 200
 )
 
-// ParseDeadlock returns the latest deadlock in the text of SHOW ENGINE INNODB STATUS, which arrived at now. It reports false if
-// there is none, or if the text is cut short or ambiguous. The result shares no memory with the text, and has none of the
-// rows that it dumps.
+// ParseDeadlock returns the latest deadlock in the text of SHOW ENGINE INNODB STATUS, which arrived at now. It reports
+// false if there is none, or if the text is cut short or ambiguous. The result shares no memory with the text, and has
+// none of the rows that it dumps.
 func ParseDeadlock(status string, now time.Time) (d model.Deadlock, ok bool) {
 	before, rest, found := strings.Cut(status, sectionHead)
 	if !found || strings.Contains(before, nextHead) || strings.Contains(rest, sectionHead) || !strings.Contains(rest, nextHead) {

@@ -82,9 +82,10 @@ func (i *Inspector) withTypicalValues(ctx context.Context, n *model.Node, p mode
 	if err != nil {
 		return p, err
 	}
-	p.Query, err = indexadvice.WithTypicalValues(p.Query, p.DB, tables, func(t *indexadvice.Table, columns []string) error {
-		return i.readData(ctx, n, func(ctx context.Context, s *db.Session) error { return sample(ctx, s, t, columns) })
-	})
+	p.Query, err = indexadvice.WithTypicalValues(p.Query, p.DB, tables,
+		func(t *indexadvice.Table, columns []string) error {
+			return i.readData(ctx, n, func(ctx context.Context, s *db.Session) error { return sample(ctx, s, t, columns) })
+		})
 	return p, err
 }
 

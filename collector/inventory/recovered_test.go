@@ -18,12 +18,32 @@ func TestARecoveredPositionCountsUntilAServerHasRunOnTheData(t *testing.T) {
 		"nothing happened":                       {func(*inventory.Reading) {}, ""},
 		"whether it runs is unknown for a while": {func(r *inventory.Reading) { r.State.Server.Unknown = "process 9 is a server" }, ""},
 		"its flag was set":                       {func(r *inventory.Reading) { r.State.Grastate.Value.SafeToBootstrap = true }, ""},
-		"it runs":                                {func(r *inventory.Reading) { r.State.Server.Value.Running = true }, "its server is running"},
-		"it ran":                                 {func(r *inventory.Reading) { r.State.Log.Value.Lines = []string{"killed", "started"} }, "its server has been started since"},
-		"it ran and stopped well":                {func(r *inventory.Reading) { r.State.Grastate.Value.Seqno = 9 }, "its server has been started since"},
-		"its history went":                       {func(r *inventory.Reading) { r.State.Grastate.Value = nil }, "its server has been started since"},
-		"its log cannot be read":                 {func(r *inventory.Reading) { r.State.Log.Unknown = "permission denied" }, "its error log cannot be read"},
-		"its host is out of reach":               {func(r *inventory.Reading) { r.Err = errors.New("no route") }, "its host could not be read"},
+		"it runs": {
+			func(r *inventory.Reading) { r.State.Server.Value.Running = true },
+			"its server is running",
+		},
+		"it ran": {func(r *inventory.Reading) {
+			r.State.Log.Value.Lines = []string{
+				"killed",
+				"started",
+			}
+		}, "its server has been started since"},
+		"it ran and stopped well": {
+			func(r *inventory.Reading) { r.State.Grastate.Value.Seqno = 9 },
+			"its server has been started since",
+		},
+		"its history went": {
+			func(r *inventory.Reading) { r.State.Grastate.Value = nil },
+			"its server has been started since",
+		},
+		"its log cannot be read": {
+			func(r *inventory.Reading) { r.State.Log.Unknown = "permission denied" },
+			"its error log cannot be read",
+		},
+		"its host is out of reach": {
+			func(r *inventory.Reading) { r.Err = errors.New("no route") },
+			"its host could not be read",
+		},
 	} {
 		before, now := actiontest.CrashedReading(), actiontest.CrashedReading()
 		before.Recovered = &at

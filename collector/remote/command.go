@@ -88,8 +88,11 @@ func (c *command) admit(ctx context.Context, name string) (string, error) {
 		v.at = time.Now()
 	}
 	if changes && v.basis == tooSlow {
-		return name, &transport.Error{Host: name, Kind: transport.BadName, Text: "no other host has confirmed in time that " + name +
-			" leads to this member; try again, or name its host under host_names in config.toml"}
+		return name, &transport.Error{
+			Host: name, Kind: transport.BadName,
+			Text: "no other host has confirmed in time that " + name +
+				" leads to this member; try again, or name its host under host_names in config.toml",
+		}
 	}
 	return name, v.err
 }

@@ -136,7 +136,8 @@ func TestASlowWitnessAllowsReadingButNoChange(t *testing.T) {
 				return way.Through(ctx, name, argv, stdout, stderr)
 			}
 			way.Admit = (&command{open: slow, witnesses: []string{"db1.shop", "db2.shop"}}).admit
-			if _, err := way.Run(t.Context(), "db2.shop", transport.Command{Argv: []string{"uname"}, OnlyReads: true}); err != nil {
+			if _, err := way.Run(t.Context(), "db2.shop",
+				transport.Command{Argv: []string{"uname"}, OnlyReads: true}); err != nil {
 				t.Error(err)
 			}
 			if _, err := way.Run(t.Context(), "db2.shop", transport.Command{Argv: []string{"stop"}}); codeOf(err) != want {

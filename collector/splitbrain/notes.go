@@ -67,7 +67,9 @@ func (r *record) adoptNotes(s *model.Snapshot, logs []nodeLog) bool {
 }
 
 // stillAway returns the nodes of a note that no holder has seen return, and those of them that were presumed dead.
-func stillAway(s *model.Snapshot, note *hostnotes.GivenUp, holders map[*Log]*hostnotes.GivenUp) (losers, presumed []string) {
+func stillAway(
+	s *model.Snapshot, note *hostnotes.GivenUp, holders map[*Log]*hostnotes.GivenUp,
+) (losers, presumed []string) {
 	for i, names := range note.Nodes {
 		found := model.NodesWhere(s.Nodes, func(n *model.Node) bool { return isCalled(n, names) })
 		away := len(found) == 1

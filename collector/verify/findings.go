@@ -64,7 +64,8 @@ func (r *Result) Findings() []model.Finding {
 			f.Title, f.Do, f.Nodes = countText(t), countRemedy, nil
 		}
 		if t.Differing > 0 {
-			f.Title = humanize.Count(t.Differing, "row") + " of " + t.Name + " " + humanize.Agree(t.Differing, "differs", "differ")
+			f.Title = humanize.Count(t.Differing, "row") + " of " + t.Name + " " +
+				humanize.Agree(t.Differing, "differs", "differ")
 		}
 		out = append(out, f)
 	}

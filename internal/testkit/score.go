@@ -1,5 +1,5 @@
-// Package testkit reports what tests on real servers measure: shares, durations and counts. These depend on the machine,
-// so the gate passes over them, and .ci/rounds prints each beside its target.
+// Package testkit reports what tests on real servers measure: shares, durations and counts. These depend on the
+// machine, so the gate passes over them, and .ci/rounds prints each beside its target.
 package testkit
 
 import (

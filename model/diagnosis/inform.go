@@ -13,8 +13,8 @@ import (
 // freshFor is half of what is looked back on: a server says some things only once, and people arrive late.
 const freshFor = model.TroubleSpan / 2
 
-// informOfRecent adds to a finding that only guesses at its cause what its first node has logged lately. A known line says more
-// than a guess, so it goes into the title; an unknown one is only evidence. Neither proves the cause.
+// informOfRecent adds to a finding that only guesses at its cause what its first node has logged lately. A known line
+// says more than a guess, so it goes into the title; an unknown one is only evidence. Neither proves the cause.
 func informOfRecent(v *rule.View, f *model.Finding) {
 	const maxQuotes = 3
 	if len(f.Rivals) == 0 || len(f.Nodes) == 0 || isOwn(f) {

@@ -63,7 +63,10 @@ func TestOnlyAnUnexpectedErrorThatRepeatsIsAWarning(t *testing.T) {
 		want        model.Level
 	}{{1062, 30, model.LevelNotice}, {1146, 1, model.LevelNotice}, {1146, 5, model.LevelWarning}} {
 		s := withFound(func(n *model.Node) {
-			n.Found.Errors = &model.ClientErrors{List: []model.ClientError{{Code: 1213, Count: 40}, {Code: c.code, Count: c.count}}}
+			n.Found.Errors = &model.ClientErrors{List: []model.ClientError{
+				{Code: 1213, Count: 40},
+				{Code: c.code, Count: c.count},
+			}}
 		})
 		if f := findingOf(s, "statements-fail"); f == nil || f.Level != c.want {
 			t.Errorf("%+v: %+v", c, s.Findings)
@@ -172,7 +175,10 @@ func TestACopyFromBeforeAnSSTIsANotice(t *testing.T) {
 }
 
 func TestWhatTheRoutineChecksFindIsAWarning(t *testing.T) {
-	disk := model.ResourceLimit{Of: model.Room, Used: 99 << 30, Most: 100 << 30, In: model.Dir{Variable: "datadir", Path: "/srv/db"}}
+	disk := model.ResourceLimit{
+		Of: model.Room, Used: 99 << 30, Most: 100 << 30,
+		In: model.Dir{Variable: "datadir", Path: "/srv/db"},
+	}
 	fault := model.StartFault{Text: "would fail in an SST: this host has no socat", Do: []string{"Install it."}}
 	for id, change := range map[string]func(*model.Node){
 		"running-out":       func(n *model.Node) { n.Found.HostLimits = []model.ResourceLimit{disk} },

@@ -37,7 +37,10 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 	early := leak
 	early.Connections = []model.Connection{{ID: 1, Host: "web7", Idle: time.Minute}}
 	leak.Connections = []model.Connection{{ID: 1, Host: "web7", Idle: time.Hour}}
-	storm := model.Queue{Pool: "10", Waiting: 9, Wait: time.Second, Running: model.Occupant{Form: "call pay(?)", Count: 25}}
+	storm := model.Queue{
+		Pool: "10", Waiting: 9, Wait: time.Second,
+		Running: model.Occupant{Form: "call pay(?)", Count: 25},
+	}
 	waits := func(pool string, wait time.Duration) model.Queue {
 		return model.Queue{Pool: pool, Waiting: 9, Wait: wait}
 	}

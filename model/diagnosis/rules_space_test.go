@@ -52,7 +52,10 @@ func TestOnlyALogThatTakesTheRoomIsToBeEmptied(t *testing.T) {
 func TestWithoutHostAccessALogThatIsOnIsNamed(t *testing.T) {
 	s := withFound(func(n *model.Node) {
 		logsEverything(n)
-		n.Found.Disks = []model.ResourceLimit{{Of: model.Room, Used: 1 << 30, Most: 1 << 30, In: model.Dir{Variable: "datadir"}}}
+		n.Found.Disks = []model.ResourceLimit{{
+			Of: model.Room, Used: 1 << 30, Most: 1 << 30,
+			In: model.Dir{Variable: "datadir"},
+		}}
 	})
 	named := fmt.Sprint(findingOf(s, "running-out").Evidence)
 	if !strings.Contains(named, "/srv/db/db2.log") || strings.Contains(named, "db2-slow.log") {

@@ -32,10 +32,13 @@ var blindSpots = []struct {
 			return n.Sample.Server.PerfSchema == model.On && t != nil && t.Denied
 		},
 	},
-	{model.Unseen{ID: "logins", What: "some refused logins", Why: "MySQL 5.7 does not count them"}, func(n *model.Node) bool {
-		s := &n.Sample.Server
-		return s.Flavour != model.FlavourMariaDB && s.Release/100 == 507
-	}},
+	{
+		model.Unseen{ID: "logins", What: "some refused logins", Why: "MySQL 5.7 does not count them"},
+		func(n *model.Node) bool {
+			s := &n.Sample.Server
+			return s.Flavour != model.FlavourMariaDB && s.Release/100 == 507
+		},
+	},
 	{
 		model.Unseen{ID: "binlog-filters", What: "binlog filters", Why: "log_bin is off", Needs: "log_bin"},
 		func(n *model.Node) bool {

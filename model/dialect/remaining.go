@@ -59,8 +59,8 @@ func RemainingDefects(s *model.Server) []RemainingDefect {
 	return slices.DeleteFunc(slices.Clone(remaining), func(r RemainingDefect) bool { return !r.affects(s) })
 }
 
-// CrashesInExplain reports whether EXPLAIN can crash a server. The statement's text cannot rule that out: a view may hold
-// the subquery.
+// CrashesInExplain reports whether EXPLAIN can crash a server. The statement's text cannot rule that out: a view may
+// hold the subquery.
 func CrashesInExplain(s *model.Server) bool { return explainDefects.affects(s) }
 
 func (r *RemainingDefect) affects(s *model.Server) bool {

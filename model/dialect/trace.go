@@ -30,8 +30,8 @@ const (
 	// Privileges are those that the account needs on Table.
 	Privileges = "INSERT, DELETE"
 
-	// TraceBlind is a flaw of the server: a connection that sends a statement while the plugin is being unloaded gets no audit
-	// plugin any more. Measured on MariaDB 10.11.
+	// TraceBlind is a flaw of the server: a connection that sends a statement while the plugin is being unloaded gets no
+	// audit plugin any more. Measured on MariaDB 10.11.
 	TraceBlind = "a connection that was open at the end of an earlier trace is not logged until it reconnects"
 
 	defaultName = "sql_errors.log"
@@ -50,8 +50,8 @@ func TracePath(n *model.Node) string {
 	return path.Join(dir, cmp.Or(name, defaultName))
 }
 
-// TraceByHand returns how to trace without access to the hosts, with a line for each statement. It ends by uninstalling the
-// plugin, so it is only for nodes that are known not to have it.
+// TraceByHand returns how to trace without access to the hosts, with a line for each statement. It ends by uninstalling
+// the plugin, so it is only for nodes that are known not to have it.
 func TraceByHand(nodes ...*model.Node) string {
 	names := make([]string, len(nodes))
 	for i, n := range nodes {

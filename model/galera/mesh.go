@@ -41,7 +41,8 @@ func (l *link) other(e *end) *end {
 	return l.ends[0]
 }
 
-// PeerLinks returns the links between all members of the snapshot's components, or nil if no host says anything about them.
+// PeerLinks returns the links between all members of the snapshot's components, or nil if no host says anything about
+// them.
 func PeerLinks(s *model.Snapshot) []model.PeerLink {
 	hasEvidence := func(n *model.Node) bool { return n.HostUsage().Sockets != nil || n.Unreached != nil }
 	if !slices.ContainsFunc(s.Nodes, hasEvidence) {

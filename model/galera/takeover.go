@@ -9,7 +9,9 @@ import (
 
 // Counterparts returns the other members configured to replicate from the same source.
 func Counterparts(s *model.Snapshot, n *model.Node, l *model.Source) []*model.Node {
-	return model.NodesWhere(s.Nodes, func(o *model.Node) bool { return o != n && !o.WithoutGalera() && LinkTo(o, l) != nil })
+	return model.NodesWhere(s.Nodes, func(o *model.Node) bool {
+		return o != n && !o.WithoutGalera() && LinkTo(o, l) != nil
+	})
 }
 
 // LinkTo returns n's link with the same source and connection name as l, or nil.

@@ -85,7 +85,10 @@ func Of(n *model.Node) []model.ResourceLimit {
 	for _, l := range slices.Concat(n.Found.Disks, n.Found.ServerLimits, n.Found.IDs, accounts(n)) {
 		add(l)
 	}
-	add(model.ResourceLimit{Of: model.Connections, Used: n.Status().ThreadsConnected.V, Most: setting(n, "max_connections")})
+	add(model.ResourceLimit{
+		Of: model.Connections, Used: n.Status().ThreadsConnected.V,
+		Most: setting(n, "max_connections"),
+	})
 	for i := range all {
 		all[i].WarnsAt = n.Found.Shares[all[i].Of]
 	}

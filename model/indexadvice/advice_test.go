@@ -52,7 +52,8 @@ func shop(nth int, indexes ...ddl.Index) (tables []*indexadvice.Table) {
 }
 
 func analysed(release string, i int, tables []*indexadvice.Table) *indexadvice.Analysis {
-	return indexadvice.Analyse(must(indexadvice.ReadPlan(recorded(release)[i])), cases[i].statement, "shop", tables, time.Now())
+	return indexadvice.Analyse(must(indexadvice.ReadPlan(recorded(release)[i])), cases[i].statement, "shop", tables,
+		time.Now())
 }
 
 func TestRecordedPlansGetTheirAdviceWithoutLiterals(t *testing.T) {
@@ -70,7 +71,8 @@ func TestRecordedPlansGetTheirAdviceWithoutLiterals(t *testing.T) {
 
 func TestACureNamesItsRolesAndWhatItReplaces(t *testing.T) {
 	c := analysed(releases[0], 3, shop(7)).Advise(nil, nil).Cures[0]
-	if !slices.Equal(c.Roles, []indexadvice.Role{indexadvice.Equal, indexadvice.Sort}) || !slices.Equal(c.Redundant, []string{"status"}) {
+	if !slices.Equal(c.Roles, []indexadvice.Role{indexadvice.Equal, indexadvice.Sort}) ||
+		!slices.Equal(c.Redundant, []string{"status"}) {
 		t.Errorf("%+v", c)
 	}
 }
@@ -83,8 +85,9 @@ func TestAnIndexThatExistsOrCannotBeJudgedIsNotAdvised(t *testing.T) {
 		indexadvice.Unused:      analysed(releases[0], 0, shop(7, x)).Advise(nil, nil),
 		indexadvice.Stale:       analysed(releases[0], 0, stale).Advise(nil, nil),
 		indexadvice.HiddenIndex: analysed(releases[0], 0, shop(7, hidden)).Advise(nil, nil),
-		indexadvice.OtherNodes:  analysed(releases[0], 0, shop(7)).Advise([]indexadvice.Peer{{Node: "db2", Tables: shop(7, x)}}, nil),
-		indexadvice.Unread:      analysed(releases[0], 0, nil).Advise(nil, errors.New("denied")),
+		indexadvice.OtherNodes: analysed(releases[0], 0,
+			shop(7)).Advise([]indexadvice.Peer{{Node: "db2", Tables: shop(7, x)}}, nil),
+		indexadvice.Unread: analysed(releases[0], 0, nil).Advise(nil, errors.New("denied")),
 	} {
 		if summary(a) != string(want) {
 			t.Errorf("want %s, got %v", want, a.Lines())

@@ -33,7 +33,8 @@ func typed(t *testing.T, n *cluster.Node) func(statement string, runsCode bool) 
 	inspector, node := inspect.NewInspector(account("lab")), nodeOf(n)
 	return func(statement string, runsCode bool) *indexadvice.Advice {
 		p := model.Process{DB: "advised", Query: statement}
-		return must(inspector.Advise(t.Context(), indexadvice.Question{Node: node, Process: p, Typed: true, RunsCode: runsCode}))
+		return must(inspector.Advise(t.Context(),
+			indexadvice.Question{Node: node, Process: p, Typed: true, RunsCode: runsCode}))
 	}
 }
 
@@ -108,7 +109,10 @@ func TestNothingRunsWhileAStatementIsPlanned(t *testing.T) {
 			t.Fatalf("%s: ran %t: %+v", statement, ran(), a.Explanation)
 		}
 	}
-	q := indexadvice.Question{Node: nodeOf(n), Process: model.Process{DB: "advised", Query: "SELECT * FROM above"}, Typed: true}
+	q := indexadvice.Question{
+		Node: nodeOf(n), Process: model.Process{DB: "advised", Query: "SELECT * FROM above"},
+		Typed: true,
+	}
 	if a := must(inspect.NewInspector(account("outsider")).Advise(t.Context(), q)); ran() || a.Explanation.Refused == "" {
 		t.Fatalf("through a view that the account cannot see: ran %t: %+v", ran(), a.Explanation)
 	}

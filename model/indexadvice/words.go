@@ -111,7 +111,8 @@ func (a *Advice) planText() string {
 		text := fmt.Sprintf("Reads about %s of %s", rows(s.Read), s.Table)
 		switch {
 		case s.Whole && s.Times > 1:
-			text = fmt.Sprintf("Reads all %s of %s about %s", rows(s.Read/s.Times), s.Table, humanize.Count(int(s.Times), "time"))
+			text = fmt.Sprintf("Reads all %s of %s about %s", rows(s.Read/s.Times), s.Table,
+				humanize.Count(int(s.Times), "time"))
 		case s.Whole:
 			text = fmt.Sprintf("Reads all %s of %s", rows(s.Read), s.Table)
 		case s.Index != "":

@@ -38,7 +38,10 @@ func TestWhatShowsThatAStatementRunsInsideACall(t *testing.T) {
 		"as many CALLs, and dynamic SQL":   {with("EXECUTE IMMEDIATE q;", 10), plain, "web1:1", SignRate},
 		"a plain storm beside a few CALLs": {hidden(1), plain, "web1:1", NoSign},
 		"the routines are denied":          {&model.Procedures{Calls: 9, Unread: true}, plain, "web1:1", SignUnread},
-		"denied, but traced":               {&model.Procedures{Calls: 9, Unread: true, Traced: true}, plain, "web1:1", NoSign},
+		"denied, but traced": {
+			&model.Procedures{Calls: 9, Unread: true, Traced: true}, plain, "web1:1",
+			NoSign,
+		},
 	} {
 		p := model.Process{Command: "Query", User: "web", Host: c.host, DB: "app", Query: c.query, Time: time.Second}
 		if got := CallsAmong(c.known, slices.Repeat([]model.Process{p}, 20)).Sign(&p); got != c.want {

@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// WaitIndex has each thread's place in the trees that Locks shows. A node alone cannot tell what its commits wait for, so
-// the verdict and the lists of threads ask here.
+// WaitIndex has each thread's place in the trees that Locks shows. A node alone cannot tell what its commits wait for,
+// so the verdict and the lists of threads ask here.
 type WaitIndex map[*model.Process]*Branch
 
 // WaitIndexOf is empty unless clients have waited for Galera for a second. Each node's own threads tell all the rest.

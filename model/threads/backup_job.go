@@ -17,8 +17,8 @@ func DumpsRows(p *model.Process) bool {
 	return strings.HasPrefix(p.Query, "SELECT /*!40001 SQL_NO_CACHE */")
 }
 
-// BackupOf returns the sessions of the backup that a thread belongs to, the oldest connection first, or nil if nothing shows
-// one. Where a backup shares its account with the application, that is only the thread itself.
+// BackupOf returns the sessions of the backup that a thread belongs to, the oldest connection first, or nil if nothing
+// shows one. Where a backup shares its account with the application, that is only the thread itself.
 func BackupOf(on *model.Sample, p *model.Process) []*model.Process {
 	if peers := peersOf(on, p); isNamedForBackups(p.User) && isBackup(on, peers) {
 		return peers
@@ -29,8 +29,8 @@ func BackupOf(on *model.Sample, p *model.Process) []*model.Process {
 	return nil
 }
 
-// BackupOfServerLock is Of for the holder of a lock on the whole server. Only that lock shows that local sessions are those
-// of mariadb-backup, or that an idle one belongs to the workers of a parallel dump.
+// BackupOfServerLock is Of for the holder of a lock on the whole server. Only that lock shows that local sessions are
+// those of mariadb-backup, or that an idle one belongs to the workers of a parallel dump.
 func BackupOfServerLock(on *model.Sample, holder *model.Process) []*model.Process {
 	if peers := peersOf(on, holder); mayBeBackup(on, holder) && isBackup(on, peers) && slices.Contains(peers, holder) {
 		return peers
@@ -45,7 +45,8 @@ func BackupOfServerLock(on *model.Sample, holder *model.Process) []*model.Proces
 	return all
 }
 
-// BackupLockSession returns the session with which a backup would lock the whole server, or nil unless there is exactly one.
+// BackupLockSession returns the session with which a backup would lock the whole server, or nil unless there is exactly
+// one.
 func BackupLockSession(on *model.Sample) (found *model.Process) {
 	asked := map[[2]string]bool{}
 	for i := range on.Processes.Rows {

@@ -25,8 +25,11 @@ func TestOnlyTheSessionsOfABackupBelongToIt(t *testing.T) {
 		of   func(*model.Sample, *model.Process) []*model.Process
 		want []uint64
 	}{
-		"mariadb-backup":             {local, BackupOfServerLock, []uint64{50, 51, 53}},
-		"an administrator beside it": {append(slices.Clone(local), idle(9, "root")), BackupOfServerLock, []uint64{50, 51, 53}},
+		"mariadb-backup": {local, BackupOfServerLock, []uint64{50, 51, 53}},
+		"an administrator beside it": {
+			append(slices.Clone(local), idle(9, "root")), BackupOfServerLock,
+			[]uint64{50, 51, 53},
+		},
 		"a lock on a table":          {local, BackupOf, nil},
 		"a report among them":        {append(slices.Clone(local[:2]), reporting(52, "root")), BackupOfServerLock, nil},
 		"an account for backups":     {[]model.Process{idle(7, "backup"), idle(90, "backup")}, BackupOf, []uint64{7, 90}},

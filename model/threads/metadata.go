@@ -108,7 +108,10 @@ type metadataFinder struct {
 
 // resolve finds the blocker of one request.
 func (f *metadataFinder) resolve(r *request) model.LockWait {
-	w := model.LockWait{Waiter: r.p.ID, Kind: r.kind, Object: first(r.objects), Mode: r.mode, Age: r.p.Time, Inferred: true}
+	w := model.LockWait{
+		Waiter: r.p.ID, Kind: r.kind, Object: first(r.objects), Mode: r.mode, Age: r.p.Time,
+		Inferred: true,
+	}
 	if h := f.holder(r); h != nil {
 		w.Blocker, w.Object, w.Inferred = h.Thread, cmp.Or(h.Object, w.Object), false
 		w.Kind = f.kindOf(r, h)

@@ -44,7 +44,8 @@ func TestTheWorkerOfALinkIsNoApplierOfPXC(t *testing.T) {
 }
 
 var pxcAlter = model.Process{
-	ID: 7, User: "app", Host: "h:1", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: time.Minute,
+	ID: 7, User: "app", Host: "h:1", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT",
+	Time: time.Minute,
 }
 
 func TestASchemaChangeBesideWhichPXCCommitsBlocksNobodyAndIsProtected(t *testing.T) {

@@ -24,7 +24,8 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 	path := statefile.In(statefile.Dir(), statefile.Audit)
 	s := consoleSetup{
 		state:   openState(config.OSEnv()),
-		cluster: "shop", production: true, hosts: inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}},
+		cluster: "shop", production: true,
+		hosts:  inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}
 	target := &config.Target{Cluster: "shop", Production: true, Seeds: []string{"db1"}}

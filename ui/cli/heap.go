@@ -17,9 +17,10 @@ const (
 	leastScanned = 48 << 20
 )
 
-// PaceHeap sets the collector's pace for the rest of the process. Go lets the heap grow by a share of all that is live, but
-// the work of a collection depends only on the part that holds pointers. The console's past is mostly compressed bytes:
-// room for garbage in proportion to those would buy nothing. Unlike a memory limit, this gives a larger cluster more room.
+// PaceHeap sets the collector's pace for the rest of the process. Go lets the heap grow by a share of all that is live,
+// but the work of a collection depends only on the part that holds pointers. The console's past is mostly compressed
+// bytes: room for garbage in proportion to those would buy nothing. Unlike a memory limit, this gives a larger cluster
+// more room.
 func PaceHeap() {
 	debug.SetGCPercent(usualPercent)
 	afterCollection(adjust, usualPercent)

@@ -66,13 +66,15 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	manual.Files = fstest.MapFS{
-		"docs/emergency.md": {Data: []byte("E")}, "docs/recover.md": {Data: []byte("R")}, "docs/reference/keys.md": {Data: []byte("K")},
+		"docs/emergency.md": {Data: []byte("E")}, "docs/recover.md": {Data: []byte("R")},
+		"docs/reference/keys.md": {Data: []byte("K")},
 	}
 	for topic, want := range map[string]string{
-		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K", "reference/keys": "K",
-		"../recover.md": "R",
-		"recover":       runCommand(t, "recover", "--help").Out,
-		"config init":   runCommand(t, "config", "init", "--help").Out,
+		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K",
+		"reference/keys": "K",
+		"../recover.md":  "R",
+		"recover":        runCommand(t, "recover", "--help").Out,
+		"config init":    runCommand(t, "config", "init", "--help").Out,
 	} {
 		if got := runCommand(t, strings.Fields("help "+topic)...); got != (program.Outcome{Out: want}) {
 			t.Errorf("help %s: %+v", topic, got)

@@ -66,7 +66,8 @@ func (m *RunMode) waitersRelief(s *console.Console) (draw.Style, string) {
 	}
 	switch {
 	case left == 0:
-		return s.St.Ok, "No client waits any more. " + humanize.Number(len(waiters), "client was", "clients were") + " waiting."
+		return s.St.Ok, "No client waits any more. " + humanize.Number(len(waiters), "client was", "clients were") +
+			" waiting."
 	case now.At.Sub(m.Run.Until) < settles:
 		return s.St.Dim, "Watching whether the waiting clients go on."
 	}

@@ -154,7 +154,11 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 			[]string{"pagerduty", tempFile(t, "k\n"), web.URL},
 			`shop/a", "event_action": "trigger"`, `shop/a", "event_action": "resolve"`,
 		},
-		{[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)}, "critical: " + hostileHeadline, "resolved"},
+		{
+			[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)},
+			"critical: " + hostileHeadline,
+			"resolved",
+		},
 	} {
 		script := []string{"env", "no_proxy=*", "python3", "../../packaging/monitoring/notify.py"}
 		hook := StartHook(t.Context(), t.Output(), running(append(script, c.args...)...), "galeratop shop", "")

@@ -95,7 +95,8 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	c := startCluster(t)
 	serve := startInstance(t, c)
-	p := startProxy(t, c, serve, "backend galeratop\n  option httpchk GET /health\n  server serve "+serve.address+" check\n")
+	p := startProxy(t, c, serve,
+		"backend galeratop\n  option httpchk GET /health\n  server serve "+serve.address+" check\n")
 	await(t, "the writer", "db1", p.up("writer"))
 	writers := startClients(t, p.writes, 2)
 	await(t, "clients", "db1", writers.nodes)

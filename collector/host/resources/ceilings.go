@@ -103,7 +103,8 @@ func limitsOf(dirs []model.Dir, all []fileSystem) (limits []model.ResourceLimit)
 		usable := f.size - f.reserved
 		limits = append(limits, model.ResourceLimit{Of: model.Room, Used: usable - f.free, Most: usable, In: dirs[i]})
 		if f.inodes > 0 {
-			limits = append(limits, model.ResourceLimit{Of: model.Inodes, Used: f.inodes - f.freeInodes, Most: f.inodes, In: dirs[i]})
+			limits = append(limits,
+				model.ResourceLimit{Of: model.Inodes, Used: f.inodes - f.freeInodes, Most: f.inodes, In: dirs[i]})
 		}
 	}
 	return limits

@@ -37,7 +37,9 @@ const listSizes = `tables=$(timeout 1 ls -dS "$1"/*/*.ibd | head -n 3); ` +
 
 // withLargest returns the limits of the directories, and says what takes the room where that is tight, as far as the
 // login may read it.
-func (r *Reader) withLargest(ctx context.Context, root string, dirs []model.Dir, all []fileSystem) []model.ResourceLimit {
+func (r *Reader) withLargest(
+	ctx context.Context, root string, dirs []model.Dir, all []fileSystem,
+) []model.ResourceLimit {
 	limits := limitsOf(dirs, all)
 	for i, l := range limits {
 		if l.Of != model.Room || !l.Tight() {

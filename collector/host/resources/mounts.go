@@ -67,7 +67,8 @@ func (r *Reader) findVolume(ctx context.Context, dataDir string) volume {
 	if r.process.pid == "" {
 		return v
 	}
-	locks := r.search(ctx, transport.Search{Pattern: " WRITE +" + r.process.pid + " ", Files: []string{locksFile}, Most: 16})
+	locks := r.search(ctx,
+		transport.Search{Pattern: " WRITE +" + r.process.pid + " ", Files: []string{locksFile}, Most: 16})
 	held := map[device]int{}
 	var most device // the redo log or a table may be elsewhere
 	for _, line := range locks[locksFile] {

@@ -168,7 +168,8 @@ func (r *Reader) survey(ctx context.Context, server Server) {
 	if same && r.process == before {
 		return
 	}
-	r.cgroups = parseMounts(r.search(ctx, transport.Search{Pattern: " - cgroup2? ", Files: []string{mountsFile}, Most: 64}))
+	r.cgroups = parseMounts(r.search(ctx,
+		transport.Search{Pattern: " - cgroup2? ", Files: []string{mountsFile}, Most: 64}))
 	r.volume = r.findVolume(ctx, server.DataDir)
 	r.rounds, r.last, r.space, r.spaceDue = 0, nil, space{}, time.Time{}
 }

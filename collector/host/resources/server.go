@@ -184,7 +184,8 @@ func (r *Reader) readLink(ctx context.Context, args ...string) string {
 	if r.err != nil || r.refused {
 		return ""
 	}
-	out, err := r.transport.Run(ctx, r.name, transport.Command{Argv: append([]string{"readlink"}, args...), OnlyReads: true})
+	out, err := r.transport.Run(ctx, r.name,
+		transport.Command{Argv: append([]string{"readlink"}, args...), OnlyReads: true})
 	if err != nil {
 		r.refused = true
 		return ""

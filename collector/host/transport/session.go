@@ -224,7 +224,8 @@ func (s *Session) AskSpace(ctx context.Context, dir string) error {
 		return err
 	}
 	// A broken pipe shows in the next answer, with its cause.
-	_, _ = io.WriteString(s.in, "(set -f; echo "+s.mark+spaceTag+" $(timeout -s KILL 5 "+quote.ShellLine(argv)+")) 2>/dev/null &\n")
+	_, _ = io.WriteString(s.in,
+		"(set -f; echo "+s.mark+spaceTag+" $(timeout -s KILL 5 "+quote.ShellLine(argv)+")) 2>/dev/null &\n")
 	return nil
 }
 

@@ -27,7 +27,8 @@ func TestANodeThatWasGivenUpIsNotBootstrappedWhileNobodyAnswers(t *testing.T) {
 	if err := splitbrain.Default().GiveUp(s, []string{"127.9.0.3:3306"}, time.Now()); err != nil {
 		t.Fatal(err)
 	}
-	if v := preflight.Decide(Collect(t.Context(), o)); v.Reason != preflight.ReasonLostSide || v.Code != preflight.CodeHarm {
+	if v := preflight.Decide(Collect(t.Context(), o)); v.Reason != preflight.ReasonLostSide ||
+		v.Code != preflight.CodeHarm {
 		t.Errorf("%s with exit code %d", v.Reason, v.Code)
 	}
 }

@@ -40,7 +40,10 @@ func TestOnlyTheFounderOfAHistoryShowsWhereItBegan(t *testing.T) {
 func TestTheFounderOfANewHistoryIsTheCounterpart(t *testing.T) {
 	donors := []*model.Node{modeltest.Synced("db1"), modeltest.Synced("db2")}
 	for _, founder := range donors {
-		logs := map[string]*splitbrain.Log{founder.ID: {Founded: &splitbrain.View{}, Former: splitbrain.Position{History: "old"}}}
+		logs := map[string]*splitbrain.Log{founder.ID: {
+			Founded: &splitbrain.View{},
+			Former:  splitbrain.Position{History: "old"},
+		}}
 		if got := Counterpart(donors, logs, "old"); got != founder {
 			t.Errorf("%s, and not %s", got.Name, founder.Name)
 		}

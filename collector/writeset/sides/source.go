@@ -199,7 +199,8 @@ func (s *Source) ReadPages(ctx context.Context) (paged []*writeset.Transaction, 
 }
 
 func (s *Source) checkConnection(err error) {
-	if e, ok := errors.AsType[*transport.Error](err); ok && (e.Kind == transport.Unreachable || e.Kind == transport.TimeOut) {
+	if e, ok := errors.AsType[*transport.Error](err); ok &&
+		(e.Kind == transport.Unreachable || e.Kind == transport.TimeOut) {
 		s.Disconnected = err
 	}
 }
@@ -266,7 +267,9 @@ func (s *Source) Summarise(ctx context.Context, f Filter) (*writeset.Summary, er
 // OfCluster is Summarise on the named node, or else on the one that has least to do.
 func OfCluster(ctx context.Context, hosts *inventory.Hosts, s *model.Snapshot, name string, f Filter,
 ) (*writeset.Summary, error) {
-	nodes := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return n.Name == name || (name == "" && n.Up()) })
+	nodes := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool {
+		return n.Name == name || (name == "" && n.Up())
+	})
 	if len(nodes) == 0 {
 		return nil, errors.New("no such node answers: choose one with --node, or name a copy of galera.cache")
 	}

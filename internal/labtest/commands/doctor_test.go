@@ -56,7 +56,8 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"))
 	one, two, all := c.Node(1), c.Node(2), c.Addresses()
-	labtest.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)", "INSERT INTO shop.t VALUES (1)")
+	labtest.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)",
+		"INSERT INTO shop.t VALUES (1)")
 	reportAs := func(t *testing.T, user string, flags ...string) (*report.Report, int) {
 		t.Helper()
 		got := labtest.RunAs(t, user, all, append([]string{"report", "--format", "json"}, flags...)...)

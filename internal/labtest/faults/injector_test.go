@@ -461,7 +461,8 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 	rightNode := testkit.Percent(host.rightNode+alone.rightNode, host.suffered+alone.suffered)
 	testkit.AtMost(t, "% of checks that are green while clients suffer", green, 5)
 	testkit.AtLeast(t, "% of checks that name the right node", rightNode, 95)
-	testkit.AtLeast(t, "% of checks with hosts that name the right cause", testkit.Percent(host.rightCause, host.suffered), 85)
+	testkit.AtLeast(t, "% of checks with hosts that name the right cause", testkit.Percent(host.rightCause, host.suffered),
+		85)
 	// A false OK is a false statement. A short run is allowed one for chance.
 	if 100*(host.green+alone.green) >= 5*max(host.rounds+alone.rounds, 40) {
 		testkit.Harm(t, "want under 5 %% of the checks to be green while clients suffer, got %.0f %%", green)

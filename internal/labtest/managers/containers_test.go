@@ -314,7 +314,8 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 		hosts := cli.HostsOf(l.target(cli.New(cli.Setup{})))
 		change := operations.MarkSafe(&host.Data{Dir: "/var/lib/mysql"})
 		err := change.Apply(t.Context(), hosts.Transport, "db3", host.Facts{Flavour: model.FlavourMariaDB}, nil)
-		if e, ok := err.(*transport.Error); !ok || !strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
+		if e, ok := err.(*transport.Error); !ok ||
+			!strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
 			t.Errorf("%s: %v", what, err)
 		}
 	}

@@ -181,7 +181,8 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 		t.Errorf("not refused without ALTER: %v", err)
 	}
 	t.Log("a change that the server denies gives its node back")
-	labtest.Exec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'") // another table for the server, but maybe the same for us
+	// Another table for the server, but maybe the same for us.
+	labtest.Exec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'")
 	if err := run(add, "node-by-node", "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
 		t.Fatal(err)
 	}

@@ -41,7 +41,8 @@ func keepWriting(t *testing.T, n *cluster.Node) (stop func() time.Duration) {
 
 func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
 	c := labtest.PatientCluster(t)
-	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
+	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
+		"CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO shop.jobs SELECT seq, seq, seq FROM shop.seq_1_to_20000",
 		"CREATE TABLE shop.counter (id INT PRIMARY KEY, a INT) SELECT 1 AS id, 0 AS a")
 	for column, answers := range map[string][]string{

@@ -178,7 +178,8 @@ func (f flap) play(t *testing.T) {
 	if f.up == 0 && p.answers > mostAnswers {
 		t.Errorf("want at most %d answers, got %d", mostAnswers, p.answers)
 	}
-	testkit.AtMost(t, "answers for a simulated lost site whose servers are "+string(f.far), float64(p.answers), mostAnswers)
+	testkit.AtMost(t, "answers for a simulated lost site whose servers are "+string(f.far), float64(p.answers),
+		mostAnswers)
 	close(ended)
 	_ = s.Close()
 	time.Sleep(time.Hour) // let abandoned steps finish

@@ -19,7 +19,7 @@ const MaxSize = 16 << 20
 var (
 	ErrTooLarge = fmt.Errorf("it is larger than %d MiB: split it, or dump with --no-data", MaxSize>>20)
 	ErrEmpty    = errors.New("it has no statement, and no comment") // the program before a pipe may have failed
-	ErrNotText  = errors.New("it has NUL bytes, so it is compressed, no text, or UTF-16 without a byte order mark: save it as UTF-8")
+	ErrNotText  = errors.New("it has NUL bytes, so it is compressed, no text, or unmarked UTF-16: save it as UTF-8")
 )
 
 // Why the text of a statement is not what a server would get.

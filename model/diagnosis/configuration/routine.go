@@ -72,7 +72,9 @@ func findRunningOut(v *rule.View) (out []model.Finding) {
 // toldElsewhere reports whether another rule has a finding about a limit.
 func toldElsewhere(v *rule.View, n *model.Node, l *model.ResourceLimit) bool {
 	full := slices.ContainsFunc(v.Snapshot.Whole().FullDisks, func(d model.FullDisk) bool { return d.Node == n.ID })
-	reached := slices.ContainsFunc(n.Found.Limits, func(o model.ResourceLimit) bool { return o.Of == l.Of && o.In == l.In })
+	reached := slices.ContainsFunc(n.Found.Limits, func(o model.ResourceLimit) bool {
+		return o.Of == l.Of && o.In == l.In
+	})
 	// Without failures, a directory may only be hidden from the login.
 	return reached || l.Of == model.Connections || l.Of == model.Directory ||
 		full && l.Of == model.Room && l.In.Variable == "datadir"

@@ -1,5 +1,5 @@
-// Package groupstall says once for each view why nodes stand still or are saturated, and why no node commits. It continues
-// the ladder of package stall with what the diagnosis remembers. Rules only word its results.
+// Package groupstall says once for each view why nodes stand still or are saturated, and why no node commits. It
+// continues the ladder of package stall with what the diagnosis remembers. Rules only word its results.
 package groupstall
 
 import (

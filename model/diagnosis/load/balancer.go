@@ -122,7 +122,8 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *model.Queu
 		}
 		return
 	case many(running.Count):
-		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", humanize.Int(int64(running.Count))))
+		f.Evidence = append(f.Evidence,
+			rule.Fact("", "connections that run the statement", humanize.Int(int64(running.Count))))
 		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
 		occupants = fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
 	case running.Count > 0: // at this moment, it may be any statement

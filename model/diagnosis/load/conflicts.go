@@ -128,7 +128,8 @@ func withSchemaChanges(v *rule.View, f model.Finding, l losses, writers int) mod
 	}
 	changes = cmp.Or(l.changes, changes)
 	f.Cause = model.CauseSchemaChange
-	f.Title = fmt.Sprintf("Schema changes abort %.0f transactions a second (%s) on %s", lost, humanize.Percent(part), nodeList(v, f.Nodes))
+	f.Title = fmt.Sprintf("Schema changes abort %.0f transactions a second (%s) on %s", lost, humanize.Percent(part),
+		nodeList(v, f.Nodes))
 	f.Why = "Each TRUNCATE, RENAME, CREATE, ALTER or DROP rolls back the open transactions that use its table, " +
 		"even with IF NOT EXISTS. Their clients get a deadlock error. Applications that do not retry lose data."
 	f.Do = []string{"Find the code that changes the schema while it serves requests. Use DELETE for TRUNCATE, and create tables only once."}
@@ -170,6 +171,8 @@ func countWriters(n *model.Node, where map[string]int) {
 
 // mostFrequent lists the three keys with the highest counts.
 func mostFrequent(where map[string]int) string {
-	keys := slices.SortedFunc(maps.Keys(where), func(a, b string) int { return cmp.Or(where[b]-where[a], strings.Compare(a, b)) })
+	keys := slices.SortedFunc(maps.Keys(where), func(a, b string) int {
+		return cmp.Or(where[b]-where[a], strings.Compare(a, b))
+	})
 	return strings.Join(keys[:min(len(keys), 3)], ", ")
 }

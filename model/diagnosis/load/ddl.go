@@ -157,7 +157,8 @@ const outsideOrder = "It runs outside the total order (wsrep_OSU_method=RSU): it
 
 // ddlRuns completes the finding about a schema change that runs rather than waits.
 func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
-	f.Title = fmt.Sprintf("A schema change blocks %s on %s", humanize.Count(waiting, "thread"), humanize.Count(nodes, "node"))
+	f.Title = fmt.Sprintf("A schema change blocks %s on %s", humanize.Count(waiting, "thread"),
+		humanize.Count(nodes, "node"))
 	if change := runningRoot(v); change != nil {
 		if change.Holds > 0 {
 			waiting, nodes = change.Holds, len(nodesBehind(change, map[*model.Node]bool{}))

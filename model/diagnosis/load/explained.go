@@ -29,7 +29,8 @@ func explained(v *rule.View, n *model.Node) bool {
 
 // stopsAll reports whether a node is to blame for the whole cluster's writes.
 func stopsAll(v *rule.View, n *model.Node) bool {
-	if s := groupstall.CurrentStop(v); s != nil && len(s.Causes) > 0 && slices.Contains(describe(v, s.Causes...).Nodes, n.ID) {
+	if s := groupstall.CurrentStop(v); s != nil && len(s.Causes) > 0 &&
+		slices.Contains(describe(v, s.Causes...).Nodes, n.ID) {
 		return true
 	}
 	return groupstall.Pauses(v, n, HeavyPauses)

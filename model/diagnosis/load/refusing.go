@@ -51,13 +51,17 @@ func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 		},
 	}
 	if !n.Up() {
-		f.Evidence = []model.Evidence{rule.Reported(n, "connection", string(n.Failure.Kind)+": "+mark.Message(n.Failure.Text))}
+		f.Evidence = []model.Evidence{rule.Reported(n, "connection",
+			string(n.Failure.Kind)+": "+mark.Message(n.Failure.Text))}
 		f.Do = append(f.Do, "To investigate now, let galeratop connect through extra_port or admin_port.")
 		return f
 	}
 	limit, open := judge.MaxConnections(n), n.Status().ThreadsConnected
 	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit)
-	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", humanize.Int(limit))}
+	f.Evidence = []model.Evidence{
+		rule.Reported(n, "Threads_connected", open.Text()),
+		rule.Reported(n, "max_connections", humanize.Int(limit)),
+	}
 	// Where clients wait or work, the finding about that has the cause. So only idle connections count here.
 	f.Blame.Clients = max(blameAccount(v, n, f), 1)
 	if f.Action == "" {
@@ -158,7 +162,8 @@ func overQuota(n *model.Node) *model.Finding {
 		Why: "New connections of this account fail; other accounts are not affected.",
 		Do: []string{
 			"Check what the account's connections are doing: if they are waiting, fix what they wait for.",
-			"If they are needed, raise max_user_connections on " + n.Name + " or the account's own limit; it applies to new connections.",
+			"If they are needed, raise max_user_connections on " + n.Name +
+				" or the account's own limit; it applies to new connections.",
 		},
 	}
 	if !n.Up() {
@@ -198,6 +203,9 @@ func notReady(v *rule.View, n *model.Node) *model.Finding {
 			step.On(model.EffectRestart,
 				"If it stays like this, shut it down cleanly while the others keep quorum without it, and start it again.", n.ID),
 		},
-		Evidence: []model.Evidence{rule.Reported(n, "wsrep_ready", "OFF"), rule.Reported(n, "wsrep_local_state_comment", s.State().String())},
+		Evidence: []model.Evidence{
+			rule.Reported(n, "wsrep_ready", "OFF"),
+			rule.Reported(n, "wsrep_local_state_comment", s.State().String()),
+		},
 	}
 }

@@ -39,8 +39,9 @@ func saturationEvidence(s *groupstall.Saturation) []model.Evidence {
 		out = append(out, rule.Reported(n, "CPU", text))
 	}
 	if u.RowsRead.Known && u.PoolMisses.Known {
-		out = append(out, rule.Reported(n, "rows read", fmt.Sprintf("%.0f a second, %.0f of them without an index; %.0f pages from disk",
-			u.RowsRead.V, u.RowsScanned.V, u.PoolMisses.V)))
+		out = append(out,
+			rule.Reported(n, "rows read", fmt.Sprintf("%.0f a second, %.0f of them without an index; %.0f pages from disk",
+				u.RowsRead.V, u.RowsScanned.V, u.PoolMisses.V)))
 	}
 	return out
 }

@@ -16,7 +16,8 @@ import (
 // StopRules cover blocked writers and rank above all other rules.
 var StopRules = rule.Table([]rule.Rule{
 	{
-		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
+		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
+		Source: "galera#476; measured here", Find: noWrites,
 		Stalls: true,
 		Covers: []string{
 			"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait",
@@ -31,7 +32,8 @@ var StopRules = rule.Table([]rule.Rule{
 		Label: "disk full",
 	},
 	{
-		ID: "host-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 3, Source: "proc(5)", Find: hostWaits,
+		ID: "host-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 3, Source: "proc(5)",
+		Find:   hostWaits,
 		Stalls: true,
 		Covers: []string{"lagging", "long-write-set", "certification-hung", "zombie", "slow-answer", "clients-pile-up"},
 		Label:  "hangs",
@@ -91,10 +93,12 @@ func withUnknownCause(v *rule.View, s *groupstall.Stop, f model.Finding) model.F
 	f.Advice, f.Cause, f.Rivals = standingAdvice(n), model.CauseUndecided, standingRivals(n)
 	for _, n := range v.Nodes {
 		if n.Up() && n.Status().InPrimary() {
-			f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_last_committed", fmt.Sprintf("%s, receive queue %s, send queue %s",
-				n.Status().LastCommitted.Text(), n.Status().RecvQueue.Text(), n.Status().SendQueue.Text())))
+			f.Evidence = append(f.Evidence,
+				rule.Reported(n, "wsrep_last_committed", fmt.Sprintf("%s, receive queue %s, send queue %s",
+					n.Status().LastCommitted.Text(), n.Status().RecvQueue.Text(), n.Status().SendQueue.Text())))
 			if n.Sample.Processes.OwnOnly {
-				f.Evidence = append(f.Evidence, rule.Reported(n, "threads", "only this account's own are visible: it lacks "+n.Sample.Processes.Grant))
+				f.Evidence = append(f.Evidence,
+					rule.Reported(n, "threads", "only this account's own are visible: it lacks "+n.Sample.Processes.Grant))
 			}
 		}
 	}

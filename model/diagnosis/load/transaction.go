@@ -56,7 +56,9 @@ func clientTransactions(n *model.Node) iter.Seq[openTrx] {
 }
 
 // oldestOf returns one finding per node, about its oldest qualifying transaction.
-func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe func(*model.Node, openTrx) model.Finding) []model.Finding {
+func oldestOf(
+	v *rule.View, qualifies func(*model.Node, openTrx) bool, describe func(*model.Node, openTrx) model.Finding,
+) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {
 		if !n.Up() {

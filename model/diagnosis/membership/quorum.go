@@ -78,7 +78,8 @@ func weightEvidence(q *model.Quorum) []model.Evidence {
 	out := make([]model.Evidence, 0, 1+len(q.Votes))
 	out = append(out, model.Evidence{Variable: "weight of the component", Value: total})
 	for i := range q.Votes {
-		out = append(out, model.Evidence{Node: q.Votes[i].Name, Variable: "pc.weight", Value: humanize.Int(q.Votes[i].Weight)})
+		out = append(out,
+			model.Evidence{Node: q.Votes[i].Name, Variable: "pc.weight", Value: humanize.Int(q.Votes[i].Weight)})
 	}
 	return out
 }

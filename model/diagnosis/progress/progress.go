@@ -82,7 +82,8 @@ func busiest(s *model.Snapshot) *model.Node {
 		return nil
 	}
 	for _, phase := range []model.Phase{
-		model.Receiving, model.CopyingData, model.Preparing, model.Flushing, model.Recovering, model.CatchingUp, model.Warming,
+		model.Receiving, model.CopyingData, model.Preparing, model.Flushing, model.Recovering, model.CatchingUp,
+		model.Warming,
 	} {
 		for _, n := range s.Nodes {
 			waitsForGroup := phase == model.Recovering && !n.Found.Work.Moves()

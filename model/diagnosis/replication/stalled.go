@@ -35,7 +35,8 @@ func stalledSource(v *rule.View, l *link) *model.Finding {
 		f.Why = "A replica reports no lag while it has all that its source has sent, even if the source hangs or is behind itself."
 	}
 	if lag > 0 {
-		f.Title, f.Timed = l.replica.Name+" is "+l.atLeast()+humanize.Span(lag)+" behind: "+v.Whole.DescribeHold(l.Source), true
+		f.Title, f.Timed = l.replica.Name+" is "+l.atLeast()+humanize.Span(lag)+" behind: "+
+			v.Whole.DescribeHold(l.Source), true
 	}
 	if l.Hold() == model.HoldUnread && lag < lagNotice {
 		f.Level, f.Kind = model.LevelNotice, model.KindStanding

@@ -29,7 +29,8 @@ func (v *View) NetworkCut() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool { return l.State == model.PeerCut && answer(v, l) })
 }
 
-// NetworkTroubled returns the links that lose or delay packets, or nil. One to a host that has just lost power stalls too.
+// NetworkTroubled returns the links that lose or delay packets, or nil. One to a host that has just lost power stalls
+// too.
 func (v *View) NetworkTroubled() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool {
 		return l.State == model.PeerTroubled && (l.Fault != model.PeerStalled || answer(v, l))

@@ -9,8 +9,8 @@ import (
 // This file says whether late messages can be blamed on the network. The group measures only how long its members
 // take to acknowledge them, and one that waits for a CPU is as late as one behind a bad link.
 
-// NetworkShown reports whether the network is what delays a node's messages: even the fastest is slow, which a busy peer does
-// not cause, or the hosts of all members show CPU to spare.
+// NetworkShown reports whether the network is what delays a node's messages: even the fastest is slow, which a busy
+// peer does not cause, or the hosts of all members show CPU to spare.
 func (v *View) NetworkShown(n *model.Node) bool {
 	const distant = 0.02 // seconds
 	if v.Past.Node(n.ID).Delivery.Last.Min >= distant {

@@ -14,7 +14,8 @@ import (
 
 // This file decides whether kills would help the other clients of an overloaded node, and says so in a finding.
 
-// OfferKills puts the kill of a statement first in a finding's advice, or its index where kills could have work done twice.
+// OfferKills puts the kill of a statement first in a finding's advice, or its index where kills could have work done
+// twice.
 func OfferKills(f *model.Finding, n *model.Node, form string) {
 	const (
 		kill   = "To relieve the node now, kill the statement, and keep killing it if it comes back."

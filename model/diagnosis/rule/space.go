@@ -10,8 +10,8 @@ import (
 
 // This file says what fills a node's volume, and how to get the room back.
 
-// TraceSpace returns evidence and advice about the files that take the room. largest is as in model.ResourceLimit. If it is empty,
-// the host has shown nothing, and each log that is on comes into question.
+// TraceSpace returns evidence and advice about the files that take the room. largest is as in model.ResourceLimit. If
+// it is empty, the host has shown nothing, and each log that is on comes into question.
 func TraceSpace(n *model.Node, largest string) (evidence []model.Evidence, do []string) {
 	if largest != "" {
 		evidence = append(evidence, Reported(n, "largest there", largest))

@@ -89,5 +89,6 @@ func mayExceedRowLimit(s *model.Sample, c *model.Counts) bool {
 func asHabit(f *model.Finding) {
 	f.Level, f.Kind = model.LevelNotice, model.KindForecast
 	f.Title += ", near the average since its start"
-	f.Do = append(f.Do, "If the application does this on purpose, nothing is wrong. If the rate rises, this becomes a warning.")
+	f.Do = append(f.Do,
+		"If the application does this on purpose, nothing is wrong. If the rate rises, this becomes a warning.")
 }
