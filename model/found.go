@@ -2,10 +2,8 @@ package model
 
 import "time"
 
-// This file has what the checks of collector/source find. The diagnosis puts it into words.
-
-// Found is what the checks have found on one node. Readings say which of them could not tell. Of the fields that are
-// not recorded, findings carry what matters.
+// Found is what the checks of collector/source have found on one node. Readings say which of them could not tell. Of
+// the fields that are not recorded, findings carry what matters.
 type Found struct {
 	Readings []SourceReading `json:"readings,omitempty"`
 	Work     *NodeWork       `json:"work,omitempty"`

@@ -6,8 +6,8 @@ import (
 )
 
 // Parting records a divergence: from some point on, several parts of a cluster took writes independently. Rejoining
-// does not end it; it ends when the data of all sides but one has been replaced or verified as equal. Package apart
-// detects and stores partings.
+// does not end it; it ends when the data of all sides but one has been replaced or verified as equal. Package
+// splitbrain detects and stores partings.
 type Parting struct {
 	// Since is when the second side began to write, as far as that is known.
 	Since time.Time `json:"since"`
@@ -111,7 +111,7 @@ func (s *Snapshot) referenceGroup(without string) []string {
 }
 
 // Founding records that one node bootstrapped a new history while others had writes from the old one, usually because
-// it was started with an empty gcomm://. Package apart detects it.
+// it was started with an empty gcomm://. Package splitbrain detects it.
 type Founding struct {
 	At      time.Time        `json:"at"`
 	Node    string           `json:"node"`    // ID of the bootstrapped node

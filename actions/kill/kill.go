@@ -43,7 +43,7 @@ var killWords = map[Kind]struct{ action, one, many string }{
 type killSubject struct {
 	kind    Kind
 	targets []*killTarget
-	// guarded is true unless a person has chosen the KILL for each thread. Package sweep then decides how it is ended.
+	// guarded is true unless a person has chosen the KILL for each thread. safeEnding then decides how it is ended.
 	guarded bool
 	rule    *threadfilter.Filter // of the watch that has found the thread, or nil
 

@@ -179,7 +179,7 @@ func (all *picked) settleUnhit(w *sweeper, pick *Pick, read *reading, t *thread,
 }
 
 func (all *picked) settleListed(w *sweeper, pick *Pick, read *reading, t *thread, last bool) {
-	// MariaDB can misreport a thread for an instant; see steady in package ask.
+	// MariaDB can misreport a thread for an instant; see steady in package db.
 	flickers := t.Command == "Busy" || (t.State == threads.Isolated && !threads.RunsDDL(t.Process))
 	mismatch := pick.Mismatch(t.Process, read.answered, all.Closes)
 	protected := pick.Protected(t.Process, t.Node.Sample)

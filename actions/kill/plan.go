@@ -29,7 +29,7 @@ func PlanAll(s *model.Snapshot, session actions.Session, chosen []threads.Thread
 // PlanHit returns the plan to kill a thread that a watch rule has found, if it then still matches the rule.
 func PlanHit(s *model.Snapshot, session actions.Session, rule *Rule, found threads.ThreadKey) *actions.Plan {
 	p := planFor(&killSubject{kind: rule.Kind, guarded: true, rule: rule.whole}, s, session, []threads.ThreadKey{found})
-	p.Steps = p.Steps[max(len(p.Steps)-1, 0):] // package sweep prepares its session itself
+	p.Steps = p.Steps[max(len(p.Steps)-1, 0):] // a sweep prepares its session itself
 	return p
 }
 

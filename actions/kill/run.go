@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
-// execute runs one step of a kill. The first step on a node has package sweep kill all targets there: a server builds
+// execute runs one step of a kill. The first step on a node has a sweep kill all targets there: a server builds
 // its whole process list even for one thread, so a reading for each would grow with the square of a pile-up.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st := &r.Plan.Steps[step]

@@ -14,9 +14,6 @@ import (
 	"github.com/galeratop/galeratop/model/threadfilter"
 )
 
-// This file is the one executor of kills. Its selector is a statement, the idle connections of a host, a filter, or
-// threads that a person has picked. Each pass reads the process list anew, and kills what the selector covers then.
-// safeEnding decides how a statement is ended.
 //
 // Look makes a Survey, which has the plans of kills. A Job measures the service of the other clients during any step
 // against a survey's load, and StatusOf tells how that goes. KillPicked serves actions/kill.

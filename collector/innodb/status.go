@@ -1,5 +1,3 @@
-// Package innodb reads transactions and their waits from the text of SHOW ENGINE INNODB STATUS. Its cost grows only
-// with the number of transactions, so it stands in for InnoDB's tables while a long queue waits for a row.
 package innodb
 
 import (

@@ -1,4 +1,4 @@
-// Package storedproc asks a server what can show that a statement runs inside a CALL. Package culprit judges that.
+// Package storedproc asks a server what can show that a statement runs inside a CALL. Package overload judges it.
 package storedproc
 
 import (

@@ -13,7 +13,7 @@ import (
 
 // group is a Primary view, with all that the logs say of it. It ordered the seqnos after its own, up to end.
 //
-// Package apart asks whether the data that nodes hold now differs, and forgets a fork once an SST has overwritten one
+// Package splitbrain asks whether the nodes' data differs now, and forgets a fork once an SST has overwritten one
 // side. A post-mortem asks whether there ever was one, so this compares the views themselves.
 type group struct {
 	*errorlog.View

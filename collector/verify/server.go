@@ -22,7 +22,7 @@ type server struct {
 	gauge    gauge
 }
 
-// The server itself aborts a statement after 10 s; see package ask.
+// The server itself aborts a statement after 10 s; see package db.
 const (
 	connectTimeout   = 5 * time.Second
 	statementTimeout = 12 * time.Second

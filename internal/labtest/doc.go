@@ -1,2 +1,3 @@
-// Package labtest surrounds a real cluster with clients, a balancer and a person who answers questions.
+// Package labtest runs galeratop's commands on a real cluster, with clients, a balancer and a person who answers
+// questions. The tests themselves are in the packages below it.
 package labtest

@@ -1,4 +1,5 @@
-// Package dialect spells statements and variables, mostly those of replication, as a server takes them.
+// Package dialect spells statements and variables, mostly those of replication, as a server takes them. It also knows
+// the statements that can crash a release, and those that switch the trace of errors.
 package dialect
 
 import (

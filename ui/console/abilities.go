@@ -17,7 +17,7 @@ type (
 	}
 	// Describer is a pane that explains its columns in the help.
 	Describer interface{ Describe() [][2]string }
-	// ThreadFilterer is a pane whose filter uses the syntax of package terms.
+	// ThreadFilterer is a pane whose filter uses the syntax of package threadfilter.
 	ThreadFilterer interface{ ReadsTerms() }
 	// NodeShower is the pane that shows the details of a node.
 	NodeShower interface{ Choose(id string) }

@@ -1,5 +1,5 @@
-// Package tty finds out whether a terminal shows UTF-8. The locale alone does not tell: ssh, sudo and containers
-// often leave none, on a terminal that does.
+// Package tty deals with the terminal below the console: whether it shows UTF-8, and split escape sequences. The locale
+// alone does not tell the first: ssh, sudo and containers often leave none, on a terminal that does.
 package tty
 
 import (

@@ -149,7 +149,7 @@ func TestOldResultsOpenWhole(t *testing.T) {
 	})
 }
 
-// The record of split brains is opened by a test of package apart.
+// The record of split brains is opened by a test of package splitbrain.
 func TestAnOldStateDirectoryOpensWhole(t *testing.T) {
 	state := oldStateDir(t)
 	logPath := statefile.In(state, statefile.Audit)
