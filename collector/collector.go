@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/collector/splitbrain"
@@ -20,7 +21,6 @@ import (
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // Options configures a Collector.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // A server that is down cannot say who it is, nor who the other members are, and its address may be a virtual IP or a

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // hostsBehind answers for db1 to db3, and for a virtual IP that one of them may hold.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // Anyone who can reach a group's port can join it and be listed as a member. So the password is sent only to servers

@@ -86,9 +86,9 @@ func (all *picked) order(_ *reading, _, victims []*thread) []*thread {
 	return victims
 }
 
-// KillPicked kills some threads of one node, each if it still is what was picked. It sets the Outcome of all, unless
+// killPicked kills some threads of one node, each if it still is what was picked. It sets the Outcome of all, unless
 // the run is cancelled. The node must be the one that they were picked from.
-func KillPicked(ctx context.Context, r *actions.Run, n *model.Node, picks Picks) {
+func killPicked(ctx context.Context, r *actions.Run, n *model.Node, picks Picks) {
 	const mostRounds = 5 // in a row without an outcome
 	all := &picked{Picks: picks, open: make(map[uint64]*Pick, len(picks.Threads))}
 	for _, p := range picks.Threads {

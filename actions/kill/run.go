@@ -47,7 +47,7 @@ func (s *killSubject) killOnNode(ctx context.Context, from int) {
 		}
 	}
 	n := s.snapshot.Node(steps[from].Node)
-	KillPicked(ctx, s.run, n, Picks{Threads: picks, Closes: s.kind == Connection, Rule: s.rule})
+	killPicked(ctx, s.run, n, Picks{Threads: picks, Closes: s.kind == Connection, Rule: s.rule})
 	for _, pick := range picks {
 		s.targets[steps[stepOf[pick]].Target].gone.Store(pick.Gone)
 		// If the run is cancelled before it comes to that step, its KILL must not be reported as never sent.

@@ -115,7 +115,7 @@ func resend(ctx context.Context, r *actions.Run, step int) {
 	subject, begin := r.Plan.Subject.(*killSubject), time.Now()
 	t := subject.targets[r.Plan.Steps[step].Target]
 	t.resends++
-	KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), Picks{Threads: []*Pick{&t.Pick}})
+	killPicked(ctx, r, subject.snapshot.Node(t.key.Node), Picks{Threads: []*Pick{&t.Pick}})
 	o := t.Outcome
 	o.Stage, o.Text = actions.Verifying, "The procedure went on, and was killed again. "+o.Text
 	_ = r.Record(step, o, time.Since(begin))

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // MemberOf returns the member that a node's options make it. names are those of a remote node; nil for a local one.

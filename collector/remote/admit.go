@@ -6,9 +6,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // A name in the person's ssh configuration may lead to any machine. So only what shows who a host is runs there, until

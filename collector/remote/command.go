@@ -11,9 +11,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // These bound the wait for another host's word. That host may be down, which only a change waits long enough to learn.

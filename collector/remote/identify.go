@@ -14,12 +14,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 const mostPeers = 32

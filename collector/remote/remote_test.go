@@ -14,9 +14,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // box is a machine as far as it is asked who it is.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // server is how SQL gets to the server of a host.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // SSH reaches hosts, and the sockets of their servers, with the person's own ssh.

@@ -15,12 +15,12 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/remote"
 	"github.com/galeratop/galeratop/collector/tunnel"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/member"
 	"github.com/galeratop/galeratop/ui/config"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/model/member"
+	"github.com/galeratop/galeratop/collector/member"
 )
 
 // isLocalHost reports whether name is this machine's name or resolves to one of its addresses.

@@ -18,11 +18,11 @@ import (
 	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // Options configures Collect.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
-	"github.com/galeratop/galeratop/model/member"
 )
 
 // past finds out whether the node was on the wrong side of a split brain, while no member can be asked. Its own
