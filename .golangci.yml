@@ -60,8 +60,6 @@ linters:
             - { pkg: github.com/galeratop/galeratop/actions, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/ui, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/internal/demo, desc: only ui/cli runs the simulator }
-            - { pkg: github.com/galeratop/galeratop/internal/testkit, desc: it is for tests }
-            - { pkg: github.com/galeratop/galeratop/internal/labtest, desc: it is for tests }
         model:
           list-mode: lax
           files: ["${config-path}/model/**", "!$test"]
@@ -71,8 +69,6 @@ linters:
             - { pkg: github.com/galeratop/galeratop/ui, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/themes, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/internal/demo, desc: only ui/cli runs the simulator }
-            - { pkg: github.com/galeratop/galeratop/internal/testkit, desc: it is for tests }
-            - { pkg: github.com/galeratop/galeratop/internal/labtest, desc: it is for tests }
             - { pkg: os, desc: model does no I/O }
             - { pkg: net/http, desc: model does no I/O }
             - { pkg: database/sql, desc: model does no I/O }
@@ -85,8 +81,6 @@ linters:
             - { pkg: github.com/galeratop/galeratop/ui, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/themes, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/internal/demo, desc: only ui/cli runs the simulator }
-            - { pkg: github.com/galeratop/galeratop/internal/testkit, desc: it is for tests }
-            - { pkg: github.com/galeratop/galeratop/internal/labtest, desc: it is for tests }
         actions:
           list-mode: lax
           files: ["${config-path}/actions/**", "!$test"]
@@ -94,16 +88,12 @@ linters:
             - { pkg: github.com/galeratop/galeratop/ui, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/themes, desc: imports run one way }
             - { pkg: github.com/galeratop/galeratop/internal/demo, desc: only ui/cli runs the simulator }
-            - { pkg: github.com/galeratop/galeratop/internal/testkit, desc: it is for tests }
-            - { pkg: github.com/galeratop/galeratop/internal/labtest, desc: it is for tests }
         ui:
           list-mode: lax
           files: ["${config-path}/ui/**", "!${config-path}/ui/cli/*.go", "!$test"]
           deny:
             - { pkg: github.com/galeratop/galeratop/internal/demo, desc: only ui/cli runs the simulator }
-            - { pkg: github.com/galeratop/galeratop/internal/testkit, desc: it is for tests }
-            - { pkg: github.com/galeratop/galeratop/internal/labtest, desc: it is for tests }
-        # Inside model: diagnosis -> judge -> galera -> the rest.
+        # Inside model: diagnosis -> judge -> the packages that derive facts.
         below-diagnosis:
           list-mode: lax
           files: ["${config-path}/model/**", "!${config-path}/model/diagnosis/**", "!$test"]
@@ -114,6 +104,12 @@ linters:
           files: ["${config-path}/model/*.go", "${config-path}/model/galera/**", "${config-path}/model/stall/**", "${config-path}/model/threads/**", "${config-path}/model/settings/**", "!$test"]
           deny:
             - { pkg: github.com/galeratop/galeratop/model/judge, desc: it derives facts and judges nothing }
+        test-kit:
+          list-mode: lax
+          files: ["!${config-path}/internal/testkit/**", "!${config-path}/internal/labtest/**", "!$test"]
+          deny:
+            - { pkg: github.com/galeratop/galeratop/internal/testkit, desc: it is for tests }
+            - { pkg: github.com/galeratop/galeratop/internal/labtest, desc: it is for tests }
         simulator:
           list-mode: lax
           files: ["${config-path}/internal/demo/*/**", "!$test"]

@@ -179,19 +179,18 @@ func (p *Plan) CertainRefusal() string {
 
 // ShortRefusal is like Refusal, but returns only the evidence, to fit in a list.
 func (p *Plan) ShortRefusal() string {
-	if c := p.RefusingCheck(); c != nil {
-		return c.Evidence
+	if i := p.RefusingCheck(); i >= 0 {
+		return p.Checks[i].Evidence
 	}
 	return p.Refused
 }
 
-// RefusingCheck returns the precondition that Refusal names. It is nil if the plan may run, or is Refused.
-func (p *Plan) RefusingCheck() *Check {
-	i := slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict != Met && c.Verdict != Waived })
-	if p.Refused != "" || i < 0 {
-		return nil
+// RefusingCheck returns the index of the precondition that Refusal names. It is -1 if the plan may run, or is Refused.
+func (p *Plan) RefusingCheck() int {
+	if p.Refused != "" {
+		return -1
 	}
-	return &p.Checks[i]
+	return slices.IndexFunc(p.Checks, func(c Check) bool { return c.Verdict != Met && c.Verdict != Waived })
 }
 
 // refusal says what is wrong, and then what to do. So the evidence of an unmet precondition must be clear without its Text.

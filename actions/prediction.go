@@ -56,7 +56,7 @@ func (p *Plan) HarmlessEffects() []string {
 // Unknowns returns what cannot be known, harmless or not.
 func (p *Plan) Unknowns() []string { return p.predicted(func(x Prediction) bool { return x.Unknown }) }
 
-// Risks returns the effects and unknowns that say what is lost or at risk, the worst first.
+// Risks returns the effects and unknowns that say what is lost or at risk, in the order in which they were added.
 func (p *Plan) Risks() []string {
 	return p.predicted(func(x Prediction) bool { return x.Harm != Harmless })
 }

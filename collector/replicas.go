@@ -17,10 +17,10 @@ import (
 const (
 	// maxReplicas caps how many discovered replicas are polled.
 	maxReplicas = 50
-	// An unreachable replica stays visible after its source last listed it: long enough to reconnect after a source
-	// restart if it never answered, and long enough for someone to notice if it did.
+	// unsampledReplicaTTL lets a replica that has never answered reconnect after a restart of its source.
 	unsampledReplicaTTL = 2 * time.Minute
-	detachedReplicaTTL  = 15 * time.Minute
+	// detachedReplicaTTL lets somebody notice a replica that answers, and no longer replicates.
+	detachedReplicaTTL = 15 * time.Minute
 )
 
 // followReplicas adds the replicas that servers list, accepted ones first.
@@ -189,16 +189,10 @@ func (ns nodes) isImpostor(n *node) bool {
 // the source itself is unreachable.
 func (a *assembler) expireReplicas(now time.Time) {
 	a.nodes = slices.DeleteFunc(slices.Clone(a.nodes), func(n *node) bool { // a copy, because the callback reads a.nodes
-		by, life := a.nodes.byID(n.fedBy), unsampledReplicaTTL
+		by, life := a.nodes.byID(n.fedBy), n.replicaTTL()
 		if by != nil && by.link == model.LinkUp && (n.guessed || n.untrusted) && n.sample == nil && a.nodes.allReplicasKnown(by) {
 			n.stop()
 			return true // the connection turned out to be a known replica's
-		}
-		if n.sample != nil {
-			life = detachedReplicaTTL
-		}
-		if n.sample != nil && n.link != model.LinkUp {
-			life = rememberedFor // or its warning would end by itself
 		}
 		if by == nil || by.link != model.LinkUp || n.seed || n.expected || !n.member.IsZero() || now.Sub(n.fed) < life || now.Sub(by.since) < life || n.isLinked() {
 			return false
@@ -206,6 +200,17 @@ func (a *assembler) expireReplicas(now time.Time) {
 		n.stop()
 		return true
 	})
+}
+
+// replicaTTL returns how long a replica stays after its source last listed it.
+func (n *node) replicaTTL() time.Duration {
+	switch {
+	case n.sample == nil:
+		return unsampledReplicaTTL
+	case n.link != model.LinkUp:
+		return rememberedFor // it is a warning, which must not end while the replica is still dead
+	}
+	return detachedReplicaTTL
 }
 
 // isLinked reports whether a server is up and may be a replica or a source.

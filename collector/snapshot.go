@@ -18,7 +18,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.addFacts(s)
 	a.addFindings(s)
 	a.followUp(s)
-	a.sources.Start() // from here on the snapshot is shared, and must not change
+	a.sources.Start() // the reads that have become due use the snapshot, so it must not change any more
 	return s
 }
 

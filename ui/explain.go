@@ -141,7 +141,7 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case k.String() == "v":
 		s.Mode = nil
 	case k.String() == "y":
-		return s.Console.CopyText("the finding with its evidence", s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
+		return s.CopyText("the finding with its evidence", s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
 	case k.String() == "A" && m.over.IsZero():
 		if why := s.whyNoAck(); why != "" {
 			s.Notify("A: " + why)

@@ -231,7 +231,7 @@ func (m *timeMode) goToTyped(s *console.Console) {
 	if m.wrong {
 		return
 	}
-	if typed.Relative() {
+	if typed.IsTimeOfDay() {
 		at = onDay(&m.of.Console, at)
 	}
 	s.Mode = nil

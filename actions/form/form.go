@@ -97,7 +97,7 @@ func (f *Form) addChecks(p *actions.Plan) {
 	for i, c := range p.Checks {
 		line := Line{Kind: kinds[c.Verdict], Text: c.Summary()}
 		blocks := line.Kind == Failed || line.Kind == Unproven
-		if blocks && &p.Checks[i] != refusing {
+		if blocks && i != refusing {
 			f.Summary = append(f.Summary, line)
 		} else {
 			f.Details = append(f.Details, line)
@@ -107,8 +107,9 @@ func (f *Form) addChecks(p *actions.Plan) {
 
 // addPredictions counts among the risks the harm that the person has accepted on the way to this question.
 func (f *Form) addPredictions(p *actions.Plan, step *steps.Move) {
-	if !step.LosesNothing() || !p.Replaces { // beside "all data is replaced", that would read as a contradiction
-		f.Risks = Losses(step)
+	f.Risks = Losses(step)
+	if step.LosesNothing() && p.Replaces { // "no data is lost" would seem to contradict "all data is replaced"
+		f.Risks = nil
 	}
 	for _, x := range p.Predictions {
 		switch {
@@ -149,7 +150,7 @@ func (f *Form) addExclusions(p *actions.Plan) {
 	}
 }
 
-// Losses returns what a procedure says that its step loses, be it nothing.
+// Losses returns what a procedure says that its step loses, or else the line that it loses nothing.
 func Losses(step *steps.Move) (lines []Line) {
 	if step.LosesNothing() {
 		return []Line{{Kind: NoLoss, Text: steps.NoLoss}}

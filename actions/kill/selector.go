@@ -16,7 +16,7 @@ import (
 
 //
 // Look makes a Survey, which has the plans of kills. A Job measures the service of the other clients during any step
-// against a survey's load, and StatusOf tells how that goes. KillPicked serves actions/kill.
+// against a survey's load, and StatusOf tells how that goes.
 
 // Selector says which threads may be killed. Unless a person has typed a Filter, one is built from the other fields.
 type Selector struct {

@@ -86,7 +86,7 @@ func OnePrimary(c *Case) actions.Check {
 }
 
 // JoinNames lists the names of the nodes with these IDs.
-func (c *Case) JoinNames(ids []string) string { return humanize.And(c.Snapshot.NamesOf(ids)) }
+func (c *Case) JoinNames(ids []string) string { return humanize.And(c.NamesOf(ids)) }
 
 // Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {

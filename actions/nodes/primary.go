@@ -63,7 +63,7 @@ var primaryRows = []*nodeRow{{
 }}
 
 // component returns the node's component, Primary or not.
-func (c *Case) component() *model.Component { return c.Snapshot.ComponentOf(c.node.ID) }
+func (c *Case) component() *model.Component { return c.ComponentOf(c.node.ID) }
 
 // company says who is in the node's component, and how many of its members cannot be named.
 func (c *Case) company() string {
@@ -71,12 +71,12 @@ func (c *Case) company() string {
 	if home == nil || (len(home.Nodes) == 1 && home.Size.V <= 1) {
 		return c.node.Name + " alone"
 	}
-	names := c.Snapshot.MemberNames(slices.Concat(home.Nodes, home.Silent)...)
+	names := c.MemberNames(slices.Concat(home.Nodes, home.Silent)...)
 	if more := int(home.Size.V) - len(names); more > 0 {
 		names = append(names, humanize.Count(more, "more member"))
 	}
 	if home.MayInclude != nil {
-		return humanize.And(names) + ", perhaps " + humanize.Or(c.Snapshot.MemberNames(home.MayInclude...))
+		return humanize.And(names) + ", perhaps " + humanize.Or(c.MemberNames(home.MayInclude...))
 	}
 	return humanize.And(names)
 }

@@ -85,7 +85,7 @@ func QuorumAfterStop(c *Case) actions.Check {
 // relaysNothing returns a refusal if other members may hear each other only through the node, or else nil.
 func relaysNothing(c *Case, q *model.Quorum, text string) *actions.Check {
 	if pairs := q.RelaysFor(c.node.ID); pairs != nil {
-		names := humanize.And(c.Snapshot.MemberNames(pairs[0][:]...))
+		names := humanize.And(c.MemberNames(pairs[0][:]...))
 		found := "the link between " + names + " is down: without " + c.node.Name + " they would not hear each other"
 		return new(actions.Require(false, text, found).RefusedAs("relays"))
 	}

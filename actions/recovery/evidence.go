@@ -157,7 +157,7 @@ func newWorld(e *Evidence) *world {
 		w.Snapshot = &model.Snapshot{}
 	}
 	w.Snapshot = w.Members()
-	w.primaries = w.Snapshot.Primaries()
+	w.primaries = w.Primaries()
 	for _, n := range actions.WithManagers(w.Nodes, w.freshReading) {
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
 			w.members = append(w.members, w.classify(n))

@@ -20,7 +20,7 @@ const soleOperatorWords = "nobody else recovers it"
 func rival(w *world) *steps.Move {
 	for _, n := range w.withIDs(w.Choices.Losers) {
 		ended, stopped := w.Choices.StoppedAt[n.ID]
-		c := w.Snapshot.ComponentOf(n.ID)
+		c := w.ComponentOf(n.ID)
 		if !stopped || n.state != inPrimary || !n.Since.After(ended) || c == nil || w.Choices.Words[soleOperatorWords].At.After(n.Since) ||
 			slices.ContainsFunc(c.Nodes, func(id string) bool { return !slices.Contains(w.Choices.Losers, id) }) {
 			continue

@@ -194,7 +194,7 @@ const NoLoss = "No data is lost in this step."
 // LosesNothing reports whether the step is known to lose no data, and puts nothing else at risk.
 func (m *Move) LosesNothing() bool { return m.Lossless && len(m.Lost) == 0 }
 
-// Losses returns the sentences on what the step loses, be it nothing.
+// Losses returns Lost, or NoLoss for a step that loses nothing.
 func (m *Move) Losses() []string {
 	if m.LosesNothing() {
 		return []string{NoLoss}

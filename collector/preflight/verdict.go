@@ -48,7 +48,8 @@ func Decide(f *Facts) *Verdict {
 	if v.Kind == Join && f.AcceptSST {
 		v.Code = CodeSafe
 	}
-	v.Harm = v.Code == CodeHarm || v.Reason == ReasonDiverged || !c.harmless(v.Kind)
+	losesOwnWrites := v.Reason == ReasonDiverged // the server keeps no copy before an SST
+	v.Harm = v.Code == CodeHarm || losesOwnWrites || !c.harmless(v.Kind)
 	switch {
 	case f.Guard && !v.Harm:
 		v.Code = CodeSafe

@@ -48,6 +48,9 @@ func BoundAt(at time.Time) Bound {
 // IsDay reports whether it is a date without a time.
 func (b Bound) IsDay() bool { return b.form == time.DateOnly }
 
+// IsTimeOfDay reports whether it is a time without a date.
+func (b Bound) IsTimeOfDay() bool { return b.form != "" && !b.Dated() }
+
 // Dated reports whether it has a date.
 func (b Bound) Dated() bool { return strings.HasPrefix(b.form, time.DateOnly) }
 

@@ -5,6 +5,8 @@ import (
 	"unicode"
 )
 
+const plainInShell = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:@%+,"
+
 // Shell returns text as one word for a POSIX shell.
 func Shell(word string) string {
 	if IsShellWord(word) {
@@ -16,11 +18,10 @@ func Shell(word string) string {
 // IsShellWord reports whether a word needs no quoting in any shell. "=" is safe only in an option; elsewhere it could
 // be an assignment.
 func IsShellWord(word string) bool {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:@%+,"
 	if strings.HasPrefix(word, "-") {
-		return strings.Trim(word, plain+"=") == ""
+		return strings.Trim(word, plainInShell+"=") == ""
 	}
-	return word != "" && strings.Trim(word, plain) == ""
+	return word != "" && strings.Trim(word, plainInShell) == ""
 }
 
 // ShellLine formats a command as a person would type it.
@@ -28,8 +29,8 @@ func ShellLine(argv []string) string {
 	words := make([]string, len(argv))
 	for i, word := range argv {
 		words[i] = Shell(word)
-		isArgumentWithValue := i > 0 && strings.IndexByte(word, '=') > 0 // after the program, "=" assigns nothing
-		if isArgumentWithValue && IsShellWord("-"+word) {
+		// After the program, "=" assigns nothing.
+		if i > 0 && strings.IndexByte(word, '=') > 0 && strings.Trim(word, plainInShell+"=") == "" {
 			words[i] = word
 		}
 	}
@@ -45,8 +46,8 @@ type Command struct {
 	Unclosed bool
 }
 
-// SplitShell splits a line by a shell's rules for quotes, and expands nothing. Outside quotes, a word ends at white
-// space and at each of the separators.
+// SplitShell splits a line at white space and at each of the separators, unless they are quoted. It expands nothing.
+// Unlike in a shell, a backslash within double quotes escapes any character, as it does for systemd.
 func SplitShell(line, separators string) Command {
 	s := shellSplitter{separators: separators}
 	for _, r := range line {

@@ -177,7 +177,7 @@ func cureOf(t *Table, filters []filter) Cure {
 	}
 	x.Name = freeName(t.Definition, x.Parts)
 	for _, old := range t.Definition.Indexes {
-		if (*x).Shape().Replaces(old.Shape()) {
+		if x.Shape().Replaces(old.Shape()) {
 			c.Redundant = append(c.Redundant, old.Name)
 		}
 	}

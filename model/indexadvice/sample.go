@@ -2,7 +2,7 @@ package indexadvice
 
 import (
 	"cmp"
-	"database/sql"
+	"database/sql" //nolint:depguard // only NullString
 	"math/big"
 	"math/bits"
 	"slices"

@@ -138,9 +138,8 @@ func (r *Ruling) winnersAreShut(s *side) bool {
 	return len(winners) > 0 && !slices.ContainsFunc(winners, func(n *node) bool { return !n.shut })
 }
 
-// yieldsToUnseen reports whether the best side in sight must yield to nodes that do not answer. For a person that takes
-// a split brain that was seen: otherwise the side is as likely the survivor of a disaster, which somebody has
-// bootstrapped.
+// yieldsToUnseen reports whether the best side in sight must yield to nodes that do not answer. It must if it has lost
+// to them in a split brain. Under OnlyKeptData, it also must if they outweigh it.
 func (r *Ruling) yieldsToUnseen(best *side) bool {
 	winners := r.winners(best)
 	if slices.ContainsFunc(winners, func(n *node) bool { return n.side != nil && !n.shut }) {

@@ -83,7 +83,7 @@ func (m *Memory) noteView(r *Ruling) {
 	m.views = m.views[max(len(m.views)-keptViews, 0):]
 }
 
-// noteOutvoted marks the members that a view has lost, if it needed no bootstrap to stay Primary.
+// noteOutvoted marks the members that a view has lost, if those who stay are a majority of the one before.
 func (m *Memory) noteOutvoted(before, now view) {
 	var total, stayed int64
 	for id, weight := range before {

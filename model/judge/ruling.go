@@ -21,7 +21,7 @@ const DisableFile = "/var/tmp/clustercheck.disabled"
 // Policy is what the asker knows or wants beyond the snapshot. Nodes are given by their IDs.
 type Policy struct {
 	Donors bool // donors and desynced nodes are as good as others
-	// RequireMajority counts even those members that do not answer which were seen to leave.
+	// RequireMajority counts each member that does not answer towards the majority, even one that was seen to leave.
 	RequireMajority bool
 	// OnlyKeptData bars a side that has lost a split brain even if no other runs, since a recovery would discard
 	// its writes. It also bars one that is outweighed by members that may run out of sight. It is for an asker that

@@ -7,8 +7,10 @@ const (
 	unban  = onNode + "--clear && crm_resource --wait"
 )
 
-// copyBeside names the copy as galeratop names its own, so that Health lists it and salvage finds it.
-const copyBeside = `cp -a --reflink=auto . "$PWD.galeratop-$(date -u +%Y%m%dT%H%M%SZ)"`
+// copyBeside names the copy as galeratop names its own, so that Health lists it and salvage finds it. It gets
+// that name only once it is whole.
+const copyBeside = `cp -a -T --reflink=auto . "$PWD.copying" && ` +
+	`mv "$PWD.copying" "$PWD.galeratop-$(date -u +%Y%m%dT%H%M%SZ)"`
 
 var pacemaker = []template{
 	{Look, "crm_mon -1 -r -f -A", "shows its nodes, failures and what each node has reported"},
@@ -21,7 +23,8 @@ var pacemaker = []template{
 	{Rebuild, ban, "stops the server of {node}, and keeps it stopped"},
 	{
 		Rebuild, "cd " + DataDir + " && " + copyBeside + " && rm -f grastate.dat gvwstate.dat galera.cache",
-		"only once its server has stopped: copies its data, and forces an SST, where an IST would keep rows that differ",
+		"only once its server has stopped, and with room for a copy of its data: " +
+			"forces an SST, where an IST would keep rows that differ",
 	},
 	{Rebuild, unban, "starts it again"},
 	{Suspend, "crm_resource -r {resource} --meta -p is-managed -v false", "Pacemaker then starts and stops nothing until it is resumed"},

@@ -26,7 +26,7 @@ var public = []string{
 	"Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
 	"Finding.Cause", "Finding.Grade", "Rival.", "Lowering.Reason", "Outage.Probe",
 	"PeerLink.State", "PeerLink.Fault", "PeerLink.Via",
-	"Unseen.ID", "Unseen.What", "Unseen.Nodes", "Unseen.Source", 
+	"Unseen.ID", "Unseen.What", "Unseen.Nodes", "Unseen.Source",
 	"SourceReading.Source", "SourceReading.State", "SourceReading.Grant",
 	"NodeWork.Phase", "Standing.", "Dir.", "ResourceLimit.Of", "ResourceLimit.Name",
 	"Step.Nodes", "Step.Effect",

@@ -241,7 +241,8 @@ func settle(
 // errSilent accompanies an exit code when there is nothing more to print.
 var errSilent = errors.New("")
 
-// shownByCheck masks the values in text that goes to no terminal: Nagios and cron send it on.
+// shownByCheck masks the values in text that goes to no terminal: Nagios and cron send it on. JSON is for a
+// program of the user's own, which may need them.
 func shownByCheck(std *streams, s *model.Snapshot, t *config.Target, format string) *model.Snapshot {
 	s = redactorFor(t)(s)
 	if format == "json" || terminalOf(std.out) != nil {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -50,7 +49,7 @@ func periodFlags(flags *pflag.FlagSet, since, until *timeFlag, zone *zoneFlag) {
 // periodOf returns the two moments for data that ends at end. Those that were not given are zero.
 func periodOf(since, until *timeFlag, zone *time.Location, end time.Time) (from, to time.Time, err error) {
 	from, to = since.In(zone, end), until.In(zone, end)
-	if timeOfDay := until.Relative() && strings.Contains(until.text, ":"); timeOfDay && !from.IsZero() {
+	if until.IsTimeOfDay() && !from.IsZero() {
 		to = until.In(zone, from.AddDate(0, 0, 1).Add(-time.Second))
 	}
 	if !to.IsZero() && to.Before(from) {

@@ -79,7 +79,7 @@ func (b sessionBuilder) newSession(
 	}
 }
 
-// sourcesOf returns what a collector reads beside its samples.
+// sourcesOf returns the sources that depend on host access, or on how much a command reads.
 func sourcesOf(hosts *inventory.Hosts, o *collector.Options, state stateDir, reads hostReads) (all []source.Source) {
 	site := &checks.Site{
 		Hosts: *hosts, Driver: o.Driver, StateDir: state.path, Balancers: o.Balancers,

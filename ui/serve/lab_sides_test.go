@@ -115,11 +115,11 @@ func TestOnRealNodesANodeKeepsItsNameAtANewAddress(t *testing.T) {
 func TestBehindHAProxyThePoolOfLastResortIsNotBlamed(t *testing.T) {
 	c := startCluster(t)
 	serve := startInstance(t, c)
-	lastResort := "backend unchecked\n  balance first\n  option mysql-check user haproxy\n"
+	lastResort := []string{"backend unchecked", "balance first", "option mysql-check user haproxy"}
 	for i, address := range c.Addresses() {
-		lastResort += fmt.Sprintf("  server db%d %s check inter 1s\n", i+1, address)
+		lastResort = append(lastResort, fmt.Sprintf("server db%d %s check inter 1s", i+1, address))
 	}
-	p := startProxy(t, c, serve, lastResort)
+	p := startProxy(t, c, serve, strings.Join(lastResort, "\n  ")+"\n")
 	config, err := os.ReadFile(serve.home + "/config.toml")
 	must(t, err)
 	config = fmt.Appendf(config, "[[clusters.lab.balancers]]\nkind = \"haproxy\"\nname = \"lb1\"\naddress = %q\n", p.Socket)

@@ -14,7 +14,7 @@ type Policy struct {
 	Donors   bool          // donors and desynced nodes pass
 	ReadOnly bool          // read-only nodes pass
 	MaxLag   time.Duration // 0: no limit
-	// RequireMajority counts even those members that do not answer which were seen to leave.
+	// RequireMajority counts each member that does not answer towards the majority, even one that was seen to leave.
 	RequireMajority bool
 }
 

@@ -185,8 +185,8 @@ func (scan *idScan) readCounters(
 	return count, nil
 }
 
-// isInUse reports whether a table was written in the last day; idle is unknown until its first write after a restart.
-// A table that was near its limit stays in use: once its IDs have run out, no write succeeds.
+// isInUse reports whether a table was written in the last day, or was near its limit at the last scan: once its IDs
+// have run out, no write succeeds. idle is unknown until its first write after a restart.
 func (scan *idScan) isInUse(t table, idle model.Num) bool {
 	const day = 24 * 60 * 60
 	return (idle.Known && idle.V < day) || slices.Contains(scan.Near, t)

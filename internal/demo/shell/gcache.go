@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/collector/writeset" //nolint:depguard // only encodings, which real files prove
 	"github.com/galeratop/galeratop/internal/demo/group"
 )
 

@@ -3,6 +3,7 @@ package managers
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -314,8 +315,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 		hosts := cli.HostsOf(l.target(cli.New(cli.Setup{})))
 		change := operations.MarkSafe(&host.Data{Dir: "/var/lib/mysql"})
 		err := change.Apply(t.Context(), hosts.Transport, "db3", host.Facts{Flavour: model.FlavourMariaDB}, nil)
-		if e, ok := err.(*transport.Error); !ok ||
-			!strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
+		if e, ok := errors.AsType[*transport.Error](err); !ok || !strings.HasPrefix(e.Code, "server-") {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

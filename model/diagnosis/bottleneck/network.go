@@ -19,7 +19,7 @@ func slowNetwork(c *comparison) *rule.Bottleneck {
 			return nil
 		}
 	}
-	if !c.View.NetworkShown(c.own.Node) {
+	if !c.NetworkShown(c.own.Node) {
 		b := c.undecided()
 		b.Rivals = []model.Rival{rule.LacksCPU("a node"), {Cause: "a slow or lossy link", Check: "ping shows that"}}
 		return &b

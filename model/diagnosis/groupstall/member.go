@@ -63,7 +63,7 @@ func StillStalls(v *rule.View, n *model.Node) bool {
 		return true
 	}
 	awaits := func(c *model.Component) bool { return slices.Contains(c.Silent, n.ID) }
-	takesPart := n.Up() || slices.ContainsFunc(v.Snapshot.Primaries(), awaits)
+	takesPart := n.Up() || slices.ContainsFunc(v.Primaries(), awaits)
 	return takesPart && wasLate(v, n, v.At, calmSpan)
 }
 

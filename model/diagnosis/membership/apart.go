@@ -34,7 +34,7 @@ func findApart(v *rule.View) []model.Finding {
 // splitNow reports whether several sides are still Primary, which splitRules report.
 func splitNow(v *rule.View, p *model.Parting) bool {
 	primary := 0
-	for _, c := range v.Snapshot.Primaries() {
+	for _, c := range v.Primaries() {
 		if slices.ContainsFunc(c.Nodes, func(id string) bool { return p.Side(id) >= 0 }) {
 			primary++
 		}

@@ -334,7 +334,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	}
 }
 
-func primaryNames(v *rule.View) string { return v.JoinNames(v.Snapshot.PrimaryIDs()) }
+func primaryNames(v *rule.View) string { return v.JoinNames(v.PrimaryIDs()) }
 
 // likelyDonor returns the name of a member in state Donor that is not known to be desynced manually, or "".
 func likelyDonor(v *rule.View, joiner *model.Node) string {

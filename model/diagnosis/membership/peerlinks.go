@@ -61,12 +61,12 @@ func findLinksDown(v *rule.View) []model.Finding {
 	if len(relays) > 2 {
 		f.Title += ": other members relay"
 	} else if relays != nil {
-		f.Title += ": " + humanize.Or(v.Snapshot.MemberNames(relays...)) + " relays"
+		f.Title += ": " + humanize.Or(v.MemberNames(relays...)) + " relays"
 	}
 	if c := v.SolePrimary(); c != nil && c.Quorum != nil {
 		needed := slices.DeleteFunc(relays, func(id string) bool { return c.Quorum.RelaysFor(id) == nil })
 		if len(needed) > 0 {
-			names := humanize.Or(v.Snapshot.MemberNames(needed...))
+			names := humanize.Or(v.MemberNames(needed...))
 			f.Do = []string{"Do not stop or restart " + names + " until this is fixed."}
 		}
 	}

@@ -108,7 +108,7 @@ func findPartition(v *rule.View) []model.Finding {
 	if len(cut) == 0 || !v.AnyPrimary() {
 		return nil
 	}
-	inside := v.Snapshot.PrimaryIDs()
+	inside := v.PrimaryIDs()
 	names, rest := humanize.Some(v.SortedNames(cut)), v.JoinNames(inside)
 	if len(inside) > readableNames {
 		rest = "the other " + humanize.Count(len(inside), "node")

@@ -71,7 +71,7 @@ func (s *side) clusterName() string {
 // predates this snapshot.
 func sides(v *rule.View) []side {
 	var out []side
-	for _, c := range v.Snapshot.Primaries() {
+	for _, c := range v.Primaries() {
 		s := side{c, v.NodesOf(c.Nodes)}
 		told := len(c.Members) > 0 || slices.ContainsFunc(s.nodes, func(n *model.Node) bool { return galera.Instances(n) != nil })
 		stood := slices.ContainsFunc(s.nodes, func(n *model.Node) bool {

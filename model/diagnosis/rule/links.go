@@ -19,7 +19,7 @@ type NetworkBlame struct {
 // reaches may well be dead, and one in another component is the subject of other findings.
 func (v *View) NetworkDown() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool {
-		inside := v.Snapshot.ComponentOf(l.Ends[0]) == v.Snapshot.ComponentOf(l.Ends[1])
+		inside := v.ComponentOf(l.Ends[0]) == v.Snapshot.ComponentOf(l.Ends[1])
 		return l.State == model.PeerRelayed || (l.State == model.PeerCut && inside && answer(v, l))
 	})
 }
@@ -70,13 +70,13 @@ func (b *NetworkBlame) Subject(v *View) string {
 	names := make([]string, 0, len(b.Links))
 	for _, l := range b.Links {
 		others := slices.DeleteFunc(l.Ends[:], func(id string) bool { return id == b.Shared })
-		names = append(names, humanize.And(v.Snapshot.MemberNames(others...)))
+		names = append(names, humanize.And(v.MemberNames(others...)))
 	}
 	switch {
 	case len(b.Links) == 1:
 		return "the link between " + names[0]
 	case b.Shared != "":
-		return "the links of " + v.Snapshot.MemberNames(b.Shared)[0] + " to " + humanize.Some(names)
+		return "the links of " + v.MemberNames(b.Shared)[0] + " to " + humanize.Some(names)
 	case len(b.Links) == 2:
 		return "the links between " + names[0] + " and between " + names[1]
 	}

@@ -67,7 +67,7 @@ func (v *View) Servers() []*model.Node {
 }
 
 // Names maps node IDs to names.
-func (v *View) Names(ids []string) []string { return v.Snapshot.NamesOf(ids) }
+func (v *View) Names(ids []string) []string { return v.NamesOf(ids) }
 
 // Settled reports whether the membership has been unchanged for the given number of snapshots.
 func (v *View) Settled(snapshots int) bool { return v.Past.steady >= snapshots }
