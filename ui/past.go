@@ -49,7 +49,7 @@ func (s *shell) rewindKeys() []console.Action {
 		console.Act("rewind to the previous event", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").
-			Detail("14:32, or 3m for three minutes ago").Unless(nowhere),
+			Detail("14:32, a date, or 3m or 2d for that long ago").Unless(nowhere),
 		console.Do("what changed from the moment shown until now", plain(s.openDiff), "Z").Unless(empty),
 		console.Act("bundle for the post-mortem", func(*console.Console) tea.Cmd { return s.bundle() }, "w").
 			Detail("history, error logs and actions, in a file").Unless(func() string {
@@ -129,7 +129,11 @@ func (s *shell) goTo(at time.Time) {
 		s.togglePause()
 	case at.Before(oldest):
 		s.showSnapshot(0)
-		s.Notify("no history for " + at.Local().Format("15:04:05") + ": this is the oldest snapshot, at " + oldest.Local().Format("15:04:05"))
+		asked, first := at.Local().Format(time.TimeOnly), oldest.Local().Format(time.TimeOnly)
+		if day := at.Local().Format(time.DateOnly); day != oldest.Local().Format(time.DateOnly) {
+			asked = day
+		}
+		s.Notify("no history for " + asked + ": this is the oldest snapshot, at " + first)
 	default:
 		s.showSnapshot(s.past.Find(at))
 	}
@@ -245,8 +249,8 @@ func (m *timeMode) Body(*console.Console, int, int) []string { return nil }
 func (m *timeMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "@")).Fill("", " ", 2)
 	if m.wrong {
-		l.Put(s.St.Crit, "invalid time: 14:32, 2026-03-12 14:32, or 3m or 2d for that long ago")
+		l.Put(s.St.Crit, "invalid time: try 14:32, 2026-03-12 14:32, 3m or 2d")
 		return
 	}
-	l.Put(s.St.Dim, "14:32, or 3m for three minutes ago, and Enter; Home first, End last, Esc cancels")
+	l.Put(s.St.Dim, "14:32, a date, 3m or 2d, and Enter; Home first, End last, Esc cancels")
 }

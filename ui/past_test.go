@@ -53,7 +53,7 @@ func TestATimeOfDayIsTheLastOne(t *testing.T) {
 func TestATimeThatIsNotRememberedIsNotTakenForOneThatIs(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(20).Press("@", "5m", "Enter").Notice().Has("no history for").Has("the oldest snapshot, at 12:00:01")
-		s.Press("@", "2d", "Enter").Notice().Has("no history for")
+		s.Press("@", "2d", "Enter").Notice().Has("no history for 2026-02-2")
 		s.Press("@", noon.Add(15*time.Second).Local().Format(time.DateTime), "Enter").Has("PAST").Has("12:00:15")
 		s.Press("@", "0s", "Enter").Lacks("PAST").Tick(1).Row(0).Has("12:00:21")
 	})

@@ -51,7 +51,7 @@ var (
 	Minority   = Reason{Barred, "split brain: another side has the majority"}
 	NoMajority = Reason{Barred, "split brain: no side has a majority, and another one is kept"}
 	NotChosen  = Reason{Barred, "split brain: a person has chosen another side"}
-	OutOfSight = Reason{Barred, "split brain: the majority may run out of sight; disable its nodes to choose this side"}
+	OutOfSight = Reason{Barred, "split brain: the majority may be running unseen; disable its nodes to choose this side"}
 	NotKept    = Reason{Barred, "split brain: does not answer galeratop, and its side was not kept"}
 )
 

@@ -24,7 +24,7 @@ type Policy struct {
 	// RequireMajority counts each member that does not answer towards the majority, even one that was seen to leave.
 	RequireMajority bool
 	// OnlyKeptData bars a side that has lost a split brain even if no other runs, since a recovery would discard
-	// its writes. It also bars one that is outweighed by members that may run out of sight. It is for an asker that
+	// its writes. It also bars one that is outweighed by members that may be running unseen. It is for an asker that
 	// sends clients there without a person's word.
 	OnlyKeptData bool
 	// Stale replaces the level FarBehind.
