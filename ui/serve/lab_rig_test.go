@@ -72,6 +72,7 @@ func startCluster(t *testing.T, options ...cluster.Option) *cluster.Cluster {
 type wire struct {
 	address string
 	cut     atomic.Bool // it loses all bytes
+	port    io.Closer
 }
 
 func startWire(t *testing.T, to string) *wire {
@@ -79,7 +80,7 @@ func startWire(t *testing.T, to string) *wire {
 	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	must(t, err)
 	t.Cleanup(func() { _ = l.Close() })
-	w := &wire{address: l.Addr().String()}
+	w := &wire{address: l.Addr().String(), port: l}
 	go func() {
 		for near, err := l.Accept(); err == nil; near, err = l.Accept() {
 			if w.cut.Load() { // the server must not count a failed handshake

@@ -2,6 +2,7 @@ package serve_test
 
 import (
 	"database/sql"
+	"errors"
 	"net/http"
 	"os"
 	"strconv"
@@ -138,6 +139,8 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	must(t, c.Node(2).Stop(t.Context()))
 	await(t, "with only the node left that serve had marked down, the nodes", "", p.up("readers"))
 	holds(t, "with only that node left, new clients", "-", 2*time.Second, startClients(t, p.reads, 2).nodes)
+	// A wire accepts connections for a stopped server too. A new serve could then not tell that it is stopped.
+	must(t, errors.Join(serve.wires[0].port.Close(), serve.wires[1].port.Close()))
 	serve.start()
 	await(t, "with serve back, clients", "db3", writers.nodes)
 }
