@@ -19,7 +19,7 @@ type NetworkBlame struct {
 // reaches may well be dead, and one in another component is the subject of other findings.
 func (v *View) NetworkDown() *NetworkBlame {
 	return blame(v, func(l *model.PeerLink) bool {
-		inside := v.ComponentOf(l.Ends[0]) == v.Snapshot.ComponentOf(l.Ends[1])
+		inside := v.ComponentOf(l.Ends[0]) == v.ComponentOf(l.Ends[1])
 		return l.State == model.PeerRelayed || (l.State == model.PeerCut && inside && answer(v, l))
 	})
 }
