@@ -81,6 +81,9 @@ func withPort(address string) string {
 	return hostport.Complete(address, "3306")
 }
 
+// isJoining reports whether the node's view may be a past one: an IST replays those that it has missed.
+func (n *node) isJoining() bool { return n.sample.Status.State() == model.StateJoining }
+
 // discover adds the members that a node's group lists.
 func (a *assembler) discover(n *node) {
 	a.nodes.index(a.known) // every node lists every other on every tick
@@ -94,7 +97,7 @@ func (a *assembler) discover(n *node) {
 		} else {
 			m = a.addMember(address)
 		}
-		if m != nil {
+		if m != nil && (m == n || m.member.IsZero() || !n.isJoining()) {
 			m.member = n.sample.At
 		}
 		if m != nil && m.sample == nil && a.c.options.OnMember != nil {

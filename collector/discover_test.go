@@ -33,3 +33,18 @@ func TestAServerThatHasStartedSinceIsNoSignOfABalancer(t *testing.T) {
 		}
 	}
 }
+
+// An IST replays the views that the joiner has missed, so it lists members that have left since.
+func TestAJoinersViewDoesNotDateAMembership(t *testing.T) {
+	left, now := time.Unix(1000, 0), time.Unix(2000, 0)
+	for state, want := range map[model.State]time.Time{model.StateJoining: left, model.StateSynced: now} {
+		stopped := &node{address: "db3:3306", member: left, sample: &model.Sample{}}
+		status := model.Status{LocalState: model.N(int64(state)), IncomingAddrs: "db3:3306"}
+		joiner := &node{address: "db1:3306", sample: &model.Sample{At: now, Status: status}}
+		a := &assembler{nodes: nodes{joiner, stopped}, known: map[string]*node{}}
+		a.discover(joiner)
+		if !stopped.member.Equal(want) {
+			t.Errorf("listed by a node that is %s, it was a member at %v; want %v", state, stopped.member, want)
+		}
+	}
+}

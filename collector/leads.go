@@ -318,7 +318,8 @@ func (a *assembler) discoverFormer(n *node) {
 			continue
 		}
 		// A member's own view is newer than its table, which an applier writes.
-		if known.member.IsZero() || (m.At.After(known.member) && !n.sample.Status.InPrimary()) {
+		isLastView := !n.sample.Status.InPrimary() && !n.isJoining()
+		if known.member.IsZero() || (m.At.After(known.member) && isLastView) {
 			known.member = m.At
 		}
 		known.name = cmp.Or(known.name, row.Name)
