@@ -38,7 +38,7 @@ var (
 	alters       = regexp.MustCompile(`ALTER (TABLE|USER)`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
-		`^read its gcache|mysql_query_rules|` +
+		`^read its gcache|^restore zz-galeratop|mysql_query_rules|` +
 		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )
 
@@ -72,6 +72,9 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 			out = append(out, variables.Plan(s.Snapshot, session, variables.Order{Name: name, Value: value, Node: n.ID}),
 				variables.Plan(s.Snapshot, session, variables.Order{Name: name, Value: value}))
 		}
+	case id == variables.WriteFile, id == variables.RestoreFile:
+		edit := variables.Edit{Name: "max_connections", Value: "200"}
+		out = append(out, variables.PlanFile(s.Snapshot, session, id, n.ID, edit))
 	case id == "kill-query", id == "kill-connection":
 		kind := map[string]kill.Kind{"kill-query": kill.Query, "kill-connection": kill.Connection}[id]
 		out = append(out, kill.Plan(s.Snapshot, session, []threads.ThreadKey{{Node: n.ID, Thread: 7}}, kind))

@@ -119,7 +119,7 @@ func StartSegment(options map[string]string) Num {
 		return Num{}
 	}
 	segment, _ := ProviderOption(options["wsrep_provider_options"], name)
-	return ParseNum(cmp.Or(options[PluginVariable(name)], segment, "0"))
+	return ParseNum(cmp.Or(segment, "0"))
 }
 
 // DesyncedByHand reports whether wsrep_desync is ON; known is false until the

@@ -11,12 +11,9 @@ func (n *Node) Variable(name string) (value string, ok bool) {
 	return strings.TrimSpace(value), ok
 }
 
-// ProviderOption returns a provider option. With the provider plugin (MariaDB 11) each option is its own variable, and
-// wsrep_provider_options keeps its startup value.
+// ProviderOption returns a provider option. The variables of the provider plugin (MariaDB 11) do not count: they also
+// show values from option files, which never reach the provider.
 func (n *Node) ProviderOption(name string) (value string, ok bool) {
-	if _, plugin := n.Variable("wsrep_provider_pc_bootstrap"); plugin {
-		return n.Variable(PluginVariable(name))
-	}
 	v, _ := n.Variable("wsrep_provider_options")
 	return ProviderOption(v, name)
 }

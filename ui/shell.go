@@ -276,6 +276,9 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 	case console.AddIndex:
 		s.rolling.ChangeIndex(&s.Console, msg.Order)
 		return nil, true
+	case console.RestartWith:
+		s.rolling.RestartWith(&s.Console, msg)
+		return nil, true
 	case console.SavePrefs:
 		return s.savePrefs(), false
 	case eventMsg:

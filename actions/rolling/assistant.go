@@ -42,6 +42,7 @@ type Assistant struct {
 	begun     bool                 // it is in the journal
 	leads     bool                 // this console runs its steps
 	confirmed string               // ID of the procedure for which the cluster's name was typed here
+	opened    time.Time            // when the draft was first asked for
 	ran       bool                 // it has run one
 	mended    string               // see View
 	declared  []string             // likewise
@@ -104,7 +105,7 @@ func (a *Assistant) Request(o Order) {
 
 func (a *Assistant) request(o Order) {
 	a.Requested, a.proc, a.begun, a.view, a.viewErr = o, nil, false, nil, nil
-	a.watch, a.declared = stopwatch{}, nil
+	a.watch, a.declared, a.opened = stopwatch{}, nil, time.Time{}
 }
 
 // Refresh rereads the journal and the hosts whose readings may be stale.
@@ -214,11 +215,13 @@ func (a *Assistant) syncProcedure(h *actions.History) {
 
 // draft sorts the nodes once their write rates are known. The order then stays: someone is reading it.
 func (a *Assistant) draft(s *model.Snapshot) error {
-	if a.proc != nil || a.view == nil || !hasRates(s) {
+	if a.proc != nil || a.view == nil || !hasRates(s) || a.awaitsSettings(s) {
 		return nil
 	}
 	o := a.Requested
-	o.Nodes = RestartOrder(s)
+	o.Nodes = slices.DeleteFunc(RestartOrder(s), func(m Member) bool {
+		return o.Only != nil && !slices.Contains(o.Only, m.in(s).ID)
+	})
 	if o.Index != nil && !o.Index.Chosen {
 		o.Index = o.Index.By(a.view.hurtsLessAtOnce(s, &o))
 		o.Index.Preset = true
@@ -339,6 +342,8 @@ func (a *Assistant) begin() error {
 			a.watch.timing = alter.Measure(a.watch.before, o.Index.Table, "")
 		}
 		o.Index.Before = a.watch.timing
+	} else {
+		o.Changes = o.forecastSettings(a.Runner.Latest(), a.readings).Changes
 	}
 	p, err := Begin(a.Audit, a.cluster(), *o, a.now())
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/actions/traffic"
+	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -41,7 +42,7 @@ func (t *progress) needed() (wait *Move) {
 			continue
 		}
 		switch _, m := one.standingOfNode(); {
-		case m == nil:
+		case m == nil, m.Plan != nil && m.Plan.Action == variables.RestoreFile:
 		case m.Kind != Act || one.isOccupied():
 			wait = new(one.wait(codeNeeded, "Clients need "+member.Name+", which cannot be returned yet"))
 		default:

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
@@ -61,6 +62,9 @@ type Move struct {
 	maySST   bool     // the restart was confirmed with ISTs, so this start needs a confirmation of its own
 	standing []string // what stays out of service if it goes no further
 	undo     *Move    // the next move to take that back, or nil
+	// result is what else the end has to say, and unexpected are the settings that are not as foreseen.
+	result     string
+	unexpected []string
 }
 
 // Outcome is how a restarted node came back.
@@ -203,12 +207,18 @@ func (t *progress) move() Move {
 	if m := t.giveBack(); m != nil {
 		return *m
 	}
+	if m := t.reverted(); m != nil {
+		return *m
+	}
 	if len(t.left) == 0 {
 		why := "all nodes have been restarted"
+		if len(t.order.Nodes) < len(t.Snapshot.Members().Nodes) && t.order.Setting != nil {
+			why = "the restart is finished"
+		}
 		if stall := t.stallSince(t.procedure.At); stall != "" {
 			why += ", but clients have stalled: " + stall
 		}
-		return t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: why})
+		return t.withSettings(t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: why}))
 	}
 	if t.Session.ReadOnly {
 		return Move{Kind: Refused, Code: "plan-refused", Node: t.left[0], Why: actions.ReadOnly}
@@ -221,6 +231,9 @@ func (t *progress) move() Move {
 	}
 	if t.node == nil {
 		return Move{Kind: Refused, Code: actions.CodeNodeGone, Node: t.left[0], Why: t.left[0] + " is no longer on the screen"}
+	}
+	if t.mustRestore() {
+		return t.fileAction(variables.RestoreFile)
 	}
 	if m := t.heldUp(); m != nil {
 		return *m
@@ -282,6 +295,9 @@ func (t *progress) unmended() *actions.Attempt {
 	if t.node == nil || !t.isDown() || t.order.Upgrade && !t.wasUpgraded(t.member) {
 		return nil
 	}
+	if t.mustRestore() || t.isRestored() {
+		return nil
+	}
 	if a := service.Unmended(t.Snapshot, t.hostOrder(service.Start)); a != nil && a.ID != t.Mended {
 		return a
 	}
@@ -339,6 +355,9 @@ func (t *progress) takeDown() Move {
 	if m := cmp.Or(t.pauseAfterStall(), t.gate()); m != nil {
 		return *m
 	}
+	if m := t.writeFile(); m != nil {
+		return *m
+	}
 	if m := t.takeOut(); m != nil {
 		return *m
 	}
@@ -394,7 +413,7 @@ var copyRefusals = []string{"no-room-for-copy", "size-unknown", "data-unknown", 
 func (t *progress) hostAction(id string) Move {
 	o := t.hostOrder(id)
 	p := service.Plan(t.Snapshot, t.Session, o)
-	if a := service.Unmended(t.Snapshot, o); a != nil && a.ID == t.Mended {
+	if a := service.Unmended(t.Snapshot, o); a != nil && (a.ID == t.Mended || t.isRestored()) {
 		if declared, err := actions.Declare(t.Snapshot, t.Session, p, actions.Fixed); err == nil {
 			p = declared
 		}

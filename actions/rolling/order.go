@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/alter"
+	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
@@ -36,6 +37,12 @@ type Order struct {
 	Settle time.Duration `json:"settle_ns"`
 	// Index, if set, is changed on each node, and no server is restarted.
 	Index *alter.Order `json:"index,omitempty"`
+	// Setting, if set, is written to the option file of each node in its turn.
+	Setting *variables.Edit `json:"setting,omitempty"`
+	// Changes are the settings that the restarts were said to change, when they were confirmed.
+	Changes actions.SettingChanges `json:"changes,omitempty"`
+	// Only limits a requested order to the nodes with these IDs; nil means all.
+	Only []string `json:"-"`
 }
 
 // kind returns the kind of the order's procedure in the journal.

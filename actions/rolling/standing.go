@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/actions/traffic"
+	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
@@ -52,7 +53,11 @@ func (t *progress) standingOfNode() (text string, undo *Move) {
 	case away && t.mayBeStopping(stop):
 		return "may be stopping, since the command was sent.", new(t.wait("stopping", t.member.Name+" may be stopping"))
 	}
-	return t.standingDrain()
+	text, undo = t.standingDrain()
+	if undo == nil && !back && t.hasNewFile(t.member) {
+		return "has a new option file, which takes effect at its next restart.", new(t.fileAction(variables.RestoreFile))
+	}
+	return text, undo
 }
 
 func (t *progress) standingDrain() (text string, undo *Move) {

@@ -61,7 +61,8 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		return back
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false
-		out.Aborted = m.Code == codeAborted
+		out.Aborted = m.Code == codeAborted || m.Code == codeReverted
+		out.Means, out.Lost = m.result, m.unexpected
 		if m.undo != nil {
 			out.Instead = a.undoStep(s, m.undo)
 		}
@@ -126,6 +127,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		out.Title = "Restart " + humanize.And(m.Left) + ", one after the other"
 		describeDrain(out, s, o)
 		out.Will = slices.Concat(linkEffects(s), out.Will, describeOrder(o))
+		a.describeSettings(out, s, o)
 		if a.Hosts.Known() && host.TakesNotes(a.Hosts.Transport) {
 			out.Will = append(out.Will, "A colleague can take over, through "+hostnotes.File+" on the hosts.")
 		}

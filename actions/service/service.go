@@ -100,6 +100,8 @@ type hostSubject struct {
 	moves        bool // the copy is made by renaming, which leaves the node without its data
 	// noCopy is the failed check for which an ordinary start keeps no copy, or nil.
 	noCopy *actions.Check
+	// settings are those that a restart changes. Only its run uses them.
+	settings actions.SettingChanges
 
 	mutex       sync.Mutex
 	readings    map[string]*inventory.Reading // the newest, by node

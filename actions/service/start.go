@@ -62,10 +62,12 @@ var serviceRows = []*hostRow{
 		lastChecks: []hostCheck{comesBackByIST},
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(operations.Restart) },
-			run:   keepingEvidence(runOperation(operations.Restart)), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
+			run:   notingSettings(keepingEvidence(runOperation(operations.Restart))), verify: rejoinedWithSettings,
+			timeout: 2 * time.Minute, cancellable: true, starts: true,
 		}},
 		describe: func(c *hostCase, p *actions.Plan) {
 			describeLeave(c, p)
+			c.describeSettings(p)
 			p.AddRisk(traffic.FailbackWarnings(c.Snapshot, c.node.ID)...)
 		},
 		unknowns: []string{actions.ShutdownTime},

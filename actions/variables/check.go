@@ -87,20 +87,28 @@ func (c *settingCase) known() actions.Check {
 
 func displayValue(value string) string { return cmp.Or(model.Printable(value, 80), "(empty)") }
 
-// dynamic requires a setting that can be changed while the server runs.
+// dynamic requires a setting that can be changed while the server runs, unless the plan leads to a restart.
 func (c *settingCase) dynamic() actions.Check {
-	return c.every("it can be changed while the server runs", func(n *model.Node) actions.Check {
-		if a, _ := c.subject.current(n); needsRestart(c.subject.name, &a) {
-			const why = "it takes effect only after a restart. Set it in the option file and restart the node"
-			return actions.Check{Verdict: actions.Failed, Code: "needs-restart", Evidence: why}
-		}
-		return actions.Check{Verdict: actions.Met}
-	})
+	const text = "the value can take effect"
+	switch {
+	case !c.subject.restarts:
+		return actions.Require(true, text, "while the server runs")
+	case c.subject.files != nil:
+		return actions.Require(true, text, "by a restart")
+	}
+	const why = `it takes effect only after a restart. Put it into the option files, and type ":rolling restart"`
+	return actions.Require(false, text, why).RefusedAs(CodeNeedsRestart)
 }
+
+// CodeNeedsRestart refuses a value that needs a restart, where no file is written.
+const CodeNeedsRestart = "needs-restart"
 
 // validValue requires a value of the right type.
 func (c *settingCase) validValue() actions.Check {
 	return c.every("the value has the right type", func(n *model.Node) actions.Check {
+		if c.subject.undo && c.subject.target(n.ID) == nil {
+			return actions.Check{Verdict: actions.Met} // only its file is changed
+		}
 		a, _ := c.subject.current(n)
 		to, err := normalize(c.subject.name, c.subject.wanted(n.ID), a.Value)
 		if err != nil {
@@ -115,6 +123,11 @@ func (t *settingSubject) wanted(node string) string {
 	if target := t.target(node); t.undo && target != nil {
 		return target.to
 	}
+	for _, f := range t.files {
+		if t.remove && f.Node == node && f.after.Set {
+			return f.after.Value
+		}
+	}
 	return t.value
 }
 
@@ -123,7 +136,11 @@ func (c *settingCase) valueAfter(n *model.Node) (value string, ok bool) {
 	a, ok := c.subject.current(n)
 	for _, to := range c.nodes {
 		if ok && to.ID == n.ID {
-			if value, err := normalize(c.subject.name, c.subject.wanted(n.ID), a.Value); err == nil {
+			wanted := c.subject.wanted(n.ID)
+			if !c.setsValue() {
+				wanted = cmp.Or(wanted, a.Default, a.Value)
+			}
+			if value, err := normalize(c.subject.name, wanted, a.Value); err == nil {
 				return value, true
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -15,6 +16,10 @@ type ConfigLines struct {
 	Nodes []*model.Node
 	Path  string // of the option file that sets it, if the server reports it
 	settings.Snippets
+	// Unread means that the option files were not read, so a list has the provider options that the nodes run with.
+	Unread bool
+	// Manager is the program that manages the files, which needs no lines for the others; "" if none is known.
+	Manager string
 }
 
 // PersistCurrent returns the lines that persist the nodes' running values. files holds the option files that were read,
@@ -26,42 +31,47 @@ func PersistCurrent(nodes []*model.Node, name string, files map[string]*inventor
 	})
 }
 
-// PersistPlan returns the lines that persist the values that a plan set and read back. It skips unchanged nodes, and
-// returns nil for other kinds of plan.
+// PersistPlan returns the lines that persist a plan's value where it does not do so itself: on the nodes that have the
+// value, or on all if that needs a restart. It returns nil for other kinds of plan.
 func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*inventory.NodeOptions) []ConfigLines {
 	subject, ok := p.Subject.(*settingSubject)
-	if !ok {
+	if !ok || subject.remove || (subject.files != nil && subject.restarts) || len(subject.edits) > 0 {
 		return nil
 	}
-	var nodes []*model.Node
-	got := make(map[string]string)
-	for i := range subject.targets {
-		t := &subject.targets[i]
-		if n := s.Node(t.node); n != nil && t.sent && t.known {
-			nodes = append(nodes, n)
-			got[n.ID] = t.got
+	nodes := settingNodes(galera.ClusterOf(s, subject.anchorNode()), subject)
+	lines := groupLines(nodes, subject.name, files, func(n *model.Node) (string, bool) {
+		switch t := subject.target(n.ID); {
+		case subject.restarts:
+			return subject.edit(n).Value, true
+		case t == nil:
+			return "", false
+		case t.sent:
+			return t.got, t.known
+		default:
+			return t.to, settings.Equivalent(subject.name, t.was, t.to)
 		}
+	})
+	for i := range lines {
+		lines[i].Manager = subject.manager
 	}
-	return groupLines(nodes, subject.name, files, func(n *model.Node) (string, bool) { return got[n.ID], true })
+	return lines
 }
 
 func groupLines(nodes []*model.Node, name string, files map[string]*inventory.NodeOptions, value func(*model.Node) (string, bool)) []ConfigLines {
 	var out []ConfigLines
 	for _, n := range nodes {
 		v, ok := value(n)
-		if !ok {
+		if !ok || !settings.HasOption(name) {
 			continue
 		}
-		server := serverName(n, name)
-		lines := ConfigLines{Nodes: []*model.Node{n}, Path: optionFilePath(n, server)}
-		if server == "wsrep_provider_options" {
-			server = name
-		}
+		lines := ConfigLines{Nodes: []*model.Node{n}, Path: optionFilePath(n, name)}
 		var written map[string]string
 		if w := files[n.ID]; w != nil && w.Options.Known() {
 			written = w.Options.Value.Values
+		} else if settings.IsOption(name) {
+			written, lines.Unread = map[string]string{settings.ProviderList: settings.GivenOptions(n)}, true
 		}
-		lines.Snippets = settings.SnippetsFor(server, v, written)
+		lines.Snippets = settings.SnippetsFor(name, v, written)
 		if i := slices.IndexFunc(out, func(o ConfigLines) bool { return o.same(&lines) }); i >= 0 {
 			out[i].Nodes = append(out[i].Nodes, n)
 			continue
@@ -71,15 +81,18 @@ func groupLines(nodes []*model.Node, name string, files map[string]*inventory.No
 	return out
 }
 
-func optionFilePath(n *model.Node, server string) string {
+func optionFilePath(n *model.Node, name string) string {
+	if settings.IsOption(name) {
+		name = settings.ProviderList
+	}
 	if s := n.Sample.Slow.Settings; s != nil {
-		return s.Rows[server].Path
+		return s.Rows[name].Path
 	}
 	return ""
 }
 
 func (l *ConfigLines) same(o *ConfigLines) bool {
-	return l.Path == o.Path && l.Partial == o.Partial && slices.Equal(l.OptionFile, o.OptionFile)
+	return l.Path == o.Path && l.Unread == o.Unread && slices.Equal(l.OptionFile, o.OptionFile)
 }
 
 // Text renders the lines for pasting, with a comment above each format.
@@ -90,18 +103,20 @@ func (l *ConfigLines) Text() string {
 		head += ", " + l.Path
 	}
 	b.WriteString(head + "\n")
-	if l.Partial {
-		b.WriteString("# the option files were not read: add this to their existing wsrep_provider_options, do not replace them\n")
+	if l.Unread {
+		b.WriteString("# this replaces their wsrep_provider_options; the other options are those that they run with\n")
 	}
 	for _, part := range []struct {
-		about string
-		lines []string
+		manager, about string
+		lines          []string
 	}{
-		{"option file", l.OptionFile},
-		{"Hiera, for puppetlabs-mysql", l.Hiera},
-		{"Ansible, in the variables of the role that writes the section", l.Ansible},
+		{"", "option file", l.OptionFile},
+		{"Puppet", "Hiera, for puppetlabs-mysql", l.Hiera},
+		{"Ansible", "Ansible, in the variables of the role that writes the section", l.Ansible},
 	} {
-		b.WriteString("# " + part.about + "\n" + strings.Join(part.lines, "\n") + "\n")
+		if l.Manager == "" || part.manager == "" || part.manager == l.Manager {
+			b.WriteString("# " + part.about + "\n" + strings.Join(part.lines, "\n") + "\n")
+		}
 	}
 	return b.String()
 }

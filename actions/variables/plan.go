@@ -18,7 +18,7 @@ import (
 
 // Plan returns the plan to change a setting on one node, or on each node of the Primary Component in turn.
 func Plan(s *model.Snapshot, session actions.Session, o Order) *actions.Plan {
-	return planSetting(s, session, &settingSubject{name: canonical(o.Name), node: o.Node, value: strings.TrimSpace(o.Value)}, nil, 0)
+	return planSetting(s, session, o.subject(), nil, 0)
 }
 
 // Check validates a typed value, as far as possible without a plan.
@@ -44,7 +44,9 @@ func planAfresh(s *model.Snapshot, session actions.Session, p *actions.Plan) *ac
 	if of.undo {
 		return actions.Replan(s, session, p)
 	}
-	return planSetting(s, session, &settingSubject{name: of.name, node: of.node, value: of.value, readBack: of.readBack}, nil, 0)
+	fresh := *of
+	fresh.targets, fresh.edits = nil, nil
+	return planSetting(s, session, &fresh, nil, 0)
 }
 
 // anchorNode returns a node that identifies the cluster to change; "" means the snapshot's main cluster.
@@ -64,6 +66,9 @@ func settingNodes(s *model.Snapshot, subject *settingSubject) []*model.Node {
 	case subject.undo:
 		for i := range subject.targets {
 			ids = append(ids, subject.targets[i].node)
+		}
+		for _, edit := range subject.edits {
+			ids = lists.AppendNew(ids, edit.node)
 		}
 	default:
 		ids = s.PrimaryIDs()
@@ -87,7 +92,10 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	if old != nil {
 		p.Declared = old.Declared
 	}
-	p.Title = c.title()
+	if old == nil {
+		subject.restarts = c.needsRestart()
+	}
+	p.Title = c.titleOn(c.nodes)
 	switch {
 	case session.ReadOnly:
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
@@ -99,17 +107,26 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 		p.Reject(actions.NewRefusal("no-primary", "no node that answers is in a Primary Component: choose one node"))
 	}
 	dangers := c.check(p)
-	if old == nil {
+	switch {
+	case old == nil && subject.restarts:
+		c.addRestartSteps(p)
+	case old == nil:
 		c.addSteps(p)
-	} else {
+		c.addFileSteps(p)
+	default:
 		p.Steps, p.Excluded = old.Steps[min(from, len(old.Steps)):], old.Excluded
 		if p.Refusal() == "" || p.Waivers() != nil {
 			p.Reject(cmp.Or(c.joined(), c.changed(p.Steps)))
 		}
 	}
-	p.CheckPrivileges(s, p.Steps)
+	p.CheckPrivileges(s, c.statements(p))
 	if p.Refusal() == "" && len(p.Steps) == 0 {
-		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), displayValue(subject.value))))
+		p.Reject(c.nothingToDo())
+	}
+	if old == nil && len(p.Steps) > 0 {
+		p.Title = c.titleOn(stepNodes(s, p.Steps))
+	} else if old != nil {
+		p.Title = old.Title
 	}
 	c.setConfirmation(p, dangers)
 	c.predict(p, dangers)
@@ -119,17 +136,39 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	return p
 }
 
-// title omits the value for an undo, where each node has its own.
-func (c *settingCase) title() string {
+func (c *settingCase) nothingToDo() *actions.Refusal {
+	t, names := c.subject, actions.Names(c.nodes)
+	if t.remove {
+		return actions.NewRefusal(actions.CodeNothingToDo, settings.OwnFile+" on "+names+" does not have "+t.name)
+	}
+	return actions.NewRefusal(actions.CodeNothingToDo, t.name+" on "+names+" is already "+displayValue(t.value))
+}
+
+// statements returns the steps that change a running value.
+func (c *settingCase) statements(p *actions.Plan) []actions.Step {
+	return slices.DeleteFunc(slices.Clone(p.Steps), func(s actions.Step) bool { return c.subject.fileAt(&s) != nil })
+}
+
+func stepNodes(s *model.Snapshot, steps []actions.Step) []*model.Node {
+	return model.NodesWhere(s.Nodes, func(n *model.Node) bool {
+		return slices.ContainsFunc(steps, func(step actions.Step) bool { return step.Node == n.ID })
+	})
+}
+
+// titleOn omits the value for an undo, where each node has its own.
+func (c *settingCase) titleOn(nodes []*model.Node) string {
 	t := c.subject
 	where := "all nodes of the Primary Component"
-	if len(c.nodes) == 1 && t.node != "" {
-		where = c.nodes[0].Name
-	} else if len(c.nodes) > 0 {
-		where = actions.Names(c.nodes) + ", one after the other"
+	if len(nodes) == 1 {
+		where = nodes[0].Name
+	} else if len(nodes) > 0 {
+		where = actions.Names(nodes) + ", one after the other"
 	}
-	if t.undo {
+	switch {
+	case t.undo:
 		return fmt.Sprintf("Set %s back on %s", t.name, where)
+	case t.remove:
+		return fmt.Sprintf("Remove %s from %s on %s", t.name, settings.OwnFile, where)
 	}
 	return fmt.Sprintf("Set %s to %s on %s", t.name, displayValue(t.value), where)
 }
@@ -140,7 +179,13 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	if p.Refused != "" {
 		return nil
 	}
-	checks := []func() actions.Check{c.answering, c.known, c.dynamic, c.validValue}
+	checks := []func() actions.Check{c.answering, c.known}
+	if c.setsValue() {
+		checks = append(checks, c.validValue, c.dynamic)
+	}
+	if c.subject.files != nil {
+		checks = append(checks, c.lasts)
+	}
 	if c.clusterWide() && !c.subject.undo {
 		checks = append([]func() actions.Check{c.allReachable}, checks...)
 	}
@@ -170,6 +215,11 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 	return dangers
 }
 
+// setsValue reports whether the order has a value for the servers, and not only a change for their files.
+func (c *settingCase) setsValue() bool {
+	return !c.subject.remove && (!c.subject.undo || len(c.subject.targets) > 0)
+}
+
 // addSteps builds the targets and their steps from the current values.
 func (c *settingCase) addSteps(p *actions.Plan) {
 	t := c.subject
@@ -178,7 +228,7 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 	}
 	for _, n := range c.nodes {
 		a, ok := t.current(n)
-		if !ok {
+		if !ok || t.remove || (t.undo && t.target(n.ID) == nil) {
 			continue
 		}
 		to, err := normalize(t.name, t.wanted(n.ID), a.Value)
@@ -190,7 +240,7 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 		}
 		i := slices.IndexFunc(t.targets, func(t settingTarget) bool { return t.node == n.ID })
 		t.targets[i].was, t.targets[i].to = a.Value, to
-		if settings.Equivalent(t.name, a.Value, to) {
+		if settings.Equivalent(t.name, a.Value, to) || settings.IsStatic(t.name, &a) {
 			p.Excluded = append(p.Excluded, actions.Exclusion{
 				What: n.Name, IsNode: true, Code: actions.CodeNothingToDo, Target: i,
 				Reason: t.name + " is " + displayValue(a.Value) + " already",
@@ -207,7 +257,7 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 // joined refuses the plan if a node has joined the component since it was made.
 func (c *settingCase) joined() *actions.Refusal {
 	for _, n := range c.nodes {
-		if c.clusterWide() && c.subject.target(n.ID) == nil {
+		if c.clusterWide() && len(c.subject.targets) > 0 && !c.subject.undo && c.subject.target(n.ID) == nil {
 			return actions.NewRefusal("component-changed", n.Name+" has joined since this was chosen: start over")
 		}
 	}
@@ -217,6 +267,9 @@ func (c *settingCase) joined() *actions.Refusal {
 // changed refuses the plan if a node has left or its value has changed since it was made.
 func (c *settingCase) changed(rest []actions.Step) *actions.Refusal {
 	for i := range rest {
+		if c.subject.fileAt(&rest[i]) != nil {
+			continue // its step reads the host again
+		}
 		t := &c.subject.targets[rest[i].Target]
 		n := c.Node(t.node)
 		if n == nil || c.clusterWide() && !c.subject.undo && !slices.Contains(c.nodes, n) {
@@ -242,7 +295,12 @@ func (t *settingTarget) changedSince(name, node, now string) *actions.Refusal {
 // setConfirmation asks for the node's name, or for the cluster's if all nodes change or a rule warns of the value.
 func (c *settingCase) setConfirmation(p *actions.Plan, dangers []model.Finding) {
 	level := actions.LevelNode
-	if c.clusterWide() || slices.ContainsFunc(dangers, func(f model.Finding) bool { return f.Level >= model.LevelWarning }) {
+	switch {
+	case slices.ContainsFunc(dangers, func(f model.Finding) bool { return f.Level >= model.LevelWarning }):
+		level = actions.LevelCluster
+	case c.subject.restarts: // the restart asks for the cluster's name
+		level = actions.LevelYes
+	case c.clusterWide():
 		level = actions.LevelCluster
 	}
 	p.Level, p.Word = p.Session.Raise(level), p.Cluster
@@ -257,14 +315,20 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 		return
 	}
 	c.addRisks(p, dangers)
-	c.addConnectionMemory(p)
-	if !strings.Contains(c.subject.name, ".") {
+	if c.subject.restarts {
+		p.AddEffect("It takes effect only by a restart. Nothing is changed yet: the plan of the rolling restart comes next.")
+	}
+	c.describeFiles(p)
+	statements := c.statements(p)
+	if len(statements) == 0 {
+		return
+	}
+	c.addConnectionMemory(p, statements)
+	if !settings.IsOption(c.subject.name) {
 		p.AddUnknown(
 			"Open sessions may keep the old value, since many settings are copied into a session when it connects.")
 	}
 	p.AddUnknown("The server may round or limit the value. The result is read back and shown.")
-	p.AddEffect("The value lasts until the next restart of " + actions.Names(c.nodes) +
-		". The lines for the option files are shown afterwards.")
 	var persisted []string
 	for _, n := range c.nodes {
 		if a, _ := c.subject.current(n); a.Origin == model.OriginPersisted {
@@ -276,7 +340,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 			"start. Run RESET PERSIST %s or SET PERSIST there."
 		p.AddEffect(fmt.Sprintf(text, humanize.And(persisted), c.subject.name))
 	}
-	p.Undo = c.undoText(p.Steps)
+	p.Undo = c.undoText(statements)
 }
 
 // addRisks adds what the rules say against the value, and whether it shuts clients out.
@@ -292,23 +356,27 @@ func (c *settingCase) addRisks(p *actions.Plan, dangers []model.Finding) {
 }
 
 // addConnectionMemory says what a higher max_connections costs, and whether the host is known to have that.
-func (c *settingCase) addConnectionMemory(p *actions.Plan) {
+func (c *settingCase) addConnectionMemory(p *actions.Plan, statements []actions.Step) {
 	if c.subject.name != "max_connections" {
 		return
 	}
-	for i := range p.Steps {
-		t := &c.subject.targets[p.Steps[i].Target]
+	var rooms lists.Groups[string, string] // by the cost
+	for i := range statements {
+		t := &c.subject.targets[statements[i].Target]
 		n, more := c.Node(t.node), model.ParseNum(t.to).V-model.ParseNum(t.was).V
 		if n == nil || more <= 0 {
 			continue
 		}
 		cost := fmt.Sprintf("At work, %s can take %s with buffers of the default sizes.",
 			humanize.Count(int(more), "more connection"), humanize.Bytes(more*model.SessionBytes))
-		room := "It is not known how much memory the host of " + n.Name + " has left."
+		room := "an unknown amount"
 		if left := n.MemoryLeft(); left.Known {
-			room = "The host of " + n.Name + " has " + humanize.Bytes(left.V) + " left."
+			room = humanize.Bytes(left.V)
 		}
-		p.AddEffect(cost + " " + room)
+		rooms.Add(cost, room+" on "+n.Name)
+	}
+	for _, cost := range rooms.Keys {
+		p.AddEffect(cost + " The memory that is left is " + humanize.And(rooms.Of[cost]) + ".")
 	}
 }
 

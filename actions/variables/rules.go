@@ -1,9 +1,6 @@
 package variables
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
@@ -27,28 +24,6 @@ var blocked = map[string]string{
 	"auto_increment_offset":  "Galera sets it on every membership change",
 }
 
-// staticSettings lists, by name or prefix, settings that need a restart whatever the server says. No server reports
-// this for provider options.
-var staticSettings = []string{
-	"gcache.*", "gmcast.segment", "gmcast.listen_addr", "gmcast.group", "gmcast.mcast_*", "gmcast.version", "gcs.fc_single_primary",
-	"gcs.fc_master_slave", "gcs.sync_donor", "pc.recovery", "pc.version", "pc.npvo", "evs.version", "protonet.*", "ist.recv_*", "base_*",
-	"socket.ssl*", "repl.commit_order", "repl.proto_max", "wsrep_node_address", "wsrep_status_file", "innodb_autoinc_lock_mode",
-	"wsrep_data_home_dir",
-}
-
-// needsRestart reports whether a setting cannot be changed while the server runs.
-func needsRestart(name string, a *model.Assignment) bool {
-	return a.Fixed || slices.ContainsFunc(staticSettings, func(pattern string) bool {
-		begin, some := strings.CutSuffix(pattern, "*")
-		return pattern == name || some && strings.HasPrefix(name, begin)
-	})
-}
-
-// secret reports whether a setting's value is a credential, which must not reach the audit log.
-func secret(name string) bool {
-	return name == "wsrep_sst_auth" || strings.HasSuffix(name, "password") || strings.Contains(name, "keyring")
-}
-
 // forbidden returns why a setting is never changed here, or nil.
 func forbidden(name string) *actions.Refusal {
 	switch {
@@ -58,13 +33,13 @@ func forbidden(name string) *actions.Refusal {
 		return actions.NewRefusal("dedicated-action", "there is an action for "+name+" that checks its consequences: "+dedicatedActions[name]+", under a")
 	case blocked[name] != "":
 		return actions.NewRefusal("blocked", name+" is not set here: "+blocked[name])
-	case secret(name):
+	case settings.IsSecret(name):
 		return actions.NewRefusal("secret", name+" is not set here: its value is a credential and would end up in the audit log")
 	}
 	return nil
 }
 
-// Forbidden returns why a setting cannot be changed at runtime on the nodes, whatever the value; "" if no reason is
+// Forbidden returns why a setting cannot be changed on the nodes, whatever the value; "" if no reason is
 // known.
 func Forbidden(nodes []*model.Node, name string) string {
 	name = canonical(name)
@@ -72,8 +47,8 @@ func Forbidden(nodes []*model.Node, name string) string {
 		return why.Text
 	}
 	for _, n := range nodes {
-		if a, _, ok := settings.AssignmentOf(n, name); ok && needsRestart(name, &a) {
-			return name + " takes effect only after a restart: set it in the option files"
+		if a, _, ok := settings.AssignmentOf(n, name); ok && settings.IsStatic(name, &a) && !settings.HasOption(name) {
+			return name + " is neither set at runtime, nor by one line in an option file"
 		}
 	}
 	return ""

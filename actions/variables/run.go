@@ -2,6 +2,7 @@ package variables
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -18,7 +19,10 @@ func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Nod
 	if err != nil {
 		return "", err
 	}
-	server := serverName(n, t.name)
+	server := t.name
+	if settings.IsOption(t.name) {
+		server = settings.ProviderList
+	}
 	ctx, cancel := context.WithTimeout(ctx, actions.ApplyTimeout) // on a full node, it waits for a connection
 	defer cancel()
 	all, err := l.Session.Globals(ctx, server)
@@ -26,7 +30,7 @@ func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Nod
 		return "", fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}
 	value, ok := all[server]
-	if ok && strings.Contains(t.name, ".") && server == "wsrep_provider_options" {
+	if ok && settings.IsOption(t.name) {
 		value, ok = model.ProviderOption(value, t.name)
 	}
 	if !ok {
@@ -39,9 +43,15 @@ func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Nod
 
 const notRun = "The statement was not run."
 
-// execute sets the value on one node, provided it still has the old one.
+// execute sets the value on one node, provided it still has the old one, or changes its file.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st, subject := &r.Plan.Steps[step], r.Plan.Subject.(*settingSubject)
+	if subject.restarts {
+		return actions.NotRun(errors.New("this value is set by a rolling restart"))
+	}
+	if edit := subject.fileAt(st); edit != nil {
+		return edit.write(ctx, r.Runner)
+	}
 	t := &subject.targets[st.Target]
 	n := r.Runner.Latest().Node(st.Node)
 	now, err := subject.query(ctx, r, n)
@@ -103,7 +113,12 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 			next.targets = append(next.targets, settingTarget{node: t.node, to: t.was})
 		}
 	}
-	if len(next.targets) == 0 {
+	for _, edit := range subject.edits {
+		if edit.written != nil {
+			next.edits = append(next.edits, &fileTarget{node: edit.node, edit: edit.written.reverse(subject.name)})
+		}
+	}
+	if len(next.targets)+len(next.edits) == 0 {
 		return nil
 	}
 	undo := planSetting(s, session, next, nil, 0)

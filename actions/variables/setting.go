@@ -10,12 +10,25 @@ import (
 	"github.com/galeratop/galeratop/model/settings"
 )
 
-// Order is a request to change a setting at runtime.
+// Order is a request to change a setting.
 type Order struct {
 	Name  string // a variable, or a provider option if it contains a dot
 	Value string // as it was typed
 	// Node is the ID of the node to change; "" means the whole Primary Component.
 	Node string
+	// Files, as read by ReadFiles for this order, has the value written to galeratop's option file too.
+	Files Files
+	// Remove takes the setting out of that file, and changes no running value.
+	Remove bool
+	// Manager is the program that manages the option files, if one is known.
+	Manager string
+}
+
+func (o *Order) subject() *settingSubject {
+	return &settingSubject{
+		name: canonical(o.Name), node: o.Node, value: strings.TrimSpace(o.Value), files: o.Files, remove: o.Remove,
+		manager: o.Manager,
+	}
 }
 
 const setVariableID = "set-variable"
@@ -33,6 +46,12 @@ type settingSubject struct {
 	// readBack holds values queried during the run, because snapshots refresh settings only occasionally.
 	readBack map[string]settingReading
 	undo     bool
+
+	files    Files // nil if no file is written
+	manager  string
+	edits    []*fileTarget
+	remove   bool
+	restarts bool // see Restarts
 }
 
 // settingTarget is the setting on one node.
@@ -61,7 +80,7 @@ func canonical(name string) string {
 	return name
 }
 
-// serverName returns the variable that holds a setting on a node. For a provider option that is wsrep_provider_options,
+// serverName returns the variable that changes a setting on a node. For a provider option that is wsrep_provider_options,
 // or its own variable with the plugin.
 func serverName(n *model.Node, name string) string {
 	if !strings.Contains(name, ".") {

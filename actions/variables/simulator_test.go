@@ -34,7 +34,7 @@ func ready(c *actiontest.Console, name, value, node string) *actions.Plan {
 	}
 	var p *actions.Plan
 	c.Until("a plan for "+name, func(s *model.Snapshot) bool {
-		p = Plan(s, c.Options.Session, Order{name, value, node})
+		p = Plan(s, c.Options.Session, Order{Name: name, Value: value, Node: node})
 		return p.Refusal() == "" || p.Waivers() != nil
 	})
 	return p

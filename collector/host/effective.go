@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Effective holds the options as the server resolves them, with groups, includes, abbreviations and defaults applied.
@@ -71,7 +72,11 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 			return unknownErr[Effective](err)
 		}
 		e := Effective{Source: quote.ShellLine(argv)}
-		e.Values, e.Unclear = resolveOptions(r.printedOptions(string(out.Stdout)), facts.Flavour)
+		printed := r.printedOptions(string(out.Stdout))
+		e.Values, e.Unclear = resolveOptions(printed, facts.Flavour)
+		if err != nil && failsOnlyOnProviderPlugin(printed, faults(string(out.Stderr))) {
+			err = nil
+		}
 		if err != nil {
 			e.Faults = faults(string(out.Stderr))
 		} else {
@@ -91,6 +96,22 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 	}
 	return unknownErr[Effective](last)
 }
+
+// failsOnlyOnProviderPlugin reports whether --help has objected to nothing but the variables of the provider plugin. It
+// does not load the provider, so only a real start knows them.
+func failsOnlyOnProviderPlugin(printed map[string][]string, faults []string) bool {
+	isOther := func(fault string) bool {
+		found := unknownVariable.FindStringSubmatch(fault)
+		if found == nil {
+			return true
+		}
+		_, ofPlugin := settings.OptionOfPlugin(strings.ReplaceAll(found[1], "-", "_"))
+		return !ofPlugin
+	}
+	return slices.Contains(printed["wsrep_provider"], "ON") && len(faults) > 0 && !slices.ContainsFunc(faults, isOther)
+}
+
+var unknownVariable = regexp.MustCompile(`unknown variable '([\w-]+)=`)
 
 // unprinted returns the options that only the files tell: --help lacks the filters, and shows innodb as on whatever they say.
 func (r *Reader) unprinted() map[string]string {

@@ -250,7 +250,7 @@ func (r *Reader) options() Part[Options] {
 	if err != nil {
 		return unknownErr[Options](err)
 	}
-	return known(Options{Values: ParseOptions(text), Source: source})
+	return known(Options{Values: ParseOptions(text), Source: source, All: fileOptionsOf(text, source)})
 }
 
 // printOptions returns the output and the command line of the first option reader that exists.

@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 type Options struct {
 	Values map[string]string `json:"values"` // by name with underscores; only those of optionNames
 	Source string            `json:"source"` // the command that read them
+	All    FileOptions       `json:"-"`
 }
 
 // optionNames lists the options to keep; others may contain passwords.
@@ -24,7 +26,6 @@ var optionNames = append([]string{
 	"innodb_flush_log_at_trx_commit",
 	"wsrep_cluster_address", "wsrep_cluster_name", "wsrep_new_cluster", "wsrep_node_address", "wsrep_node_name",
 	"wsrep_data_home_dir", "wsrep_on", "wsrep_provider", "wsrep_provider_options", "wsrep_sst_donor", "wsrep_sst_method",
-	"wsrep_provider_gmcast_segment",
 }, placeOptions...)
 
 // optionReaders lists the commands that print the options, by flavour. The first that exists is used.
@@ -174,6 +175,19 @@ type FileOptions struct {
 	// Values is keyed by name with underscores. As in the server, the last duplicate wins.
 	Values map[string]string `json:"values"`
 	Source string            `json:"source"` // the command that read them
+	// Earlier holds, for each option that is given twice, the value that the last one replaces.
+	Earlier map[string]string `json:"-"`
+}
+
+// Ineffective returns the provider options in the files that never reach the provider, as name=value.
+func (o *FileOptions) Ineffective() []string {
+	all := settings.HiddenOptions(o.Earlier[settings.ProviderList], o.Values[settings.ProviderList])
+	for _, name := range slices.Sorted(maps.Keys(o.Values)) {
+		if _, ofPlugin := settings.OptionOfPlugin(name); ofPlugin {
+			all = append(all, name+"="+o.Values[name])
+		}
+	}
+	return all
 }
 
 // ReadFileOptions reads the option files with the server's own tools, which handle groups, includes and their order.
@@ -184,20 +198,26 @@ func ReadFileOptions(ctx context.Context, w transport.Transport, name string, fa
 	if err != nil {
 		return unknownErr[FileOptions](err)
 	}
-	return known(FileOptions{Values: ParseFileOptions(text), Source: source})
+	return known(fileOptionsOf(text, source))
 }
 
 // ParseFileOptions parses the output of my_print_defaults or mariadbd --print-defaults.
-func ParseFileOptions(text string) map[string]string {
-	values := map[string]string{}
-	eachOption(text, func(name, value string) {
-		if !secretOption(name) {
-			values[name] = model.Printable(value, valueLimit)
-		}
-	})
-	return values
-}
+func ParseFileOptions(text string) map[string]string { return fileOptionsOf(text, "").Values }
 
-func secretOption(name string) bool {
-	return name == "wsrep_sst_auth" || strings.HasSuffix(name, "password") || strings.Contains(name, "keyring") || strings.Contains(name, "_key_data")
+func fileOptionsOf(text, source string) FileOptions {
+	o := FileOptions{Values: map[string]string{}, Earlier: map[string]string{}, Source: source}
+	eachOption(text, func(name, value string) {
+		name = strings.ToLower(name)
+		if settings.IsSecret(name) {
+			return
+		}
+		if name == "skip_log_bin" { // the only way to turn it off, since any value of log_bin names the logs
+			name, value = "log_bin", "0"
+		}
+		if earlier, twice := o.Values[name]; twice {
+			o.Earlier[name] = earlier
+		}
+		o.Values[name] = model.Printable(value, valueLimit)
+	})
+	return o
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Transfer is what the scripts of a state transfer find on a host.
@@ -63,8 +64,8 @@ func parseTransfer(text string) Transfer {
 			}
 		case strings.HasPrefix(name, "keyring_"), name == "early_plugin_load" && strings.Contains(value, "keyring"):
 			t.Keyring = true
-		case name == "wsrep_provider_options", secretOption(name):
-		case slices.Contains(transferOptions, name), strings.HasPrefix(name, model.PluginPrefix):
+		case name == "wsrep_provider_options", settings.IsSecret(name):
+		case slices.Contains(transferOptions, name):
 			t.Options[name] = model.Printable(strings.TrimSpace(value), lineLimit)
 		}
 	})

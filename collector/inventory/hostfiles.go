@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"context"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -42,4 +43,13 @@ func (w *NodeOptions) Setting(name string) settings.FileSetting {
 func (h *Hosts) Capacity(ctx context.Context, n *model.Node) host.Capacity {
 	name, facts := h.Of(n)
 	return host.ReadCapacity(ctx, h.Transport, name, facts)
+}
+
+// InspectWith reads a node's host as if its option files ended with one more option. That is "" for none.
+func (h *Hosts) InspectWith(ctx context.Context, n *model.Node, option string, now func() time.Time) *Reading {
+	trying := *h
+	if option != "" {
+		trying.arguments = []string{"--" + option}
+	}
+	return trying.Inspect(ctx, n, now)
 }

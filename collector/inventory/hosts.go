@@ -43,6 +43,8 @@ type Hosts struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Traces takes the errors that traces have read on the hosts. It may be nil.
 	Traces *model.Traces
+
+	arguments []string // see InspectWith
 }
 
 // Known reports whether commands can be run on hosts at all.
@@ -58,6 +60,7 @@ func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
 		name = transport.Stranger
 	}
 	facts.User, facts.Unit, facts.CopyDir = h.User, operations.StartedUnit(h.Custom), h.CopyDir
+	facts.Arguments = h.arguments
 	if h.DefaultsFile != nil {
 		facts.DefaultsFile = h.DefaultsFile(n.Address)
 	}

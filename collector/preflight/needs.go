@@ -205,8 +205,8 @@ func (c *analysis) cloneLacks() []lack {
 	return nil
 }
 
-// setting returns a provider option of the next start, which under the provider plugin is a variable of its own.
+// setting returns a provider option of the next start.
 func (f *Facts) setting(name string) string {
 	value, _ := model.ProviderOption(f.Options.Value.Values["wsrep_provider_options"], name)
-	return cmp.Or(f.Around.Transfer.Value.Options[model.PluginVariable(name)], value)
+	return value
 }

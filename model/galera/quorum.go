@@ -112,10 +112,6 @@ func WeightOf(n *model.Node) (int64, bool) {
 	if n.Sample == nil || n.Sample.Slow.Variables == nil {
 		return 0, false
 	}
-	if own, plugin := n.Sample.Slow.Variables.Values[model.PluginVariable("pc.weight")]; plugin {
-		w := model.ParseNum(own)
-		return max(w.V, 0), w.Known && w.V >= 0
-	}
 	// The options are long and this runs on every tick, so do not split them.
 	_, rest, found := strings.Cut(n.Sample.Slow.Variables.Values["wsrep_provider_options"], "pc.weight")
 	if !found {

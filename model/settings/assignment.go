@@ -1,7 +1,7 @@
 package settings
 
 import (
-	"strings"
+	"regexp"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -14,8 +14,8 @@ func AssignmentOf(n *model.Node, name string) (a model.Assignment, at time.Time,
 	if !n.Up() {
 		return a, at, false
 	}
-	if s := n.Sample.Slow.Settings; s != nil && len(s.Rows) > 0 && !s.At.Before(n.Restart) {
-		if a, ok = assigned(s.Rows, name); ok {
+	if s := n.Sample.Slow.Settings; AreRead(n) {
+		if a, ok = assigned(n, s.Rows, name); ok {
 			at = s.At
 		}
 	}
@@ -28,16 +28,47 @@ func AssignmentOf(n *model.Node, name string) (a model.Assignment, at time.Time,
 }
 
 // assigned looks up a variable or provider option.
-func assigned(rows map[string]model.Assignment, name string) (a model.Assignment, ok bool) {
-	if !strings.Contains(name, ".") {
+func assigned(n *model.Node, rows map[string]model.Assignment, name string) (a model.Assignment, ok bool) {
+	if !IsOption(name) {
 		a, ok = rows[name]
 		return a, ok
 	}
-	if a, ok = rows[model.PluginVariable(name)]; ok {
-		a.Default = ProviderDefaults[name]
-		return a, true
-	}
-	a.Value, ok = model.ProviderOption(rows["wsrep_provider_options"].Value, name)
-	a.Default = ProviderDefaults[name]
-	return a, ok
+	value, ok := model.ProviderOption(rows[ProviderList].Value, name)
+	return optionRow(n, rows, name, value), ok
 }
+
+// Of returns a node's settings, with one entry for each provider option. It ignores what was read before the last
+// restart.
+func Of(n *model.Node) map[string]model.Assignment {
+	if n.Sample == nil {
+		return nil
+	}
+	slow := &n.Sample.Slow
+	if AreRead(n) {
+		return expandOptions(n, slow.Settings.Rows)
+	}
+	if slow.Variables == nil || slow.Variables.At.Before(n.Restart) {
+		return nil
+	}
+	rows := make(map[string]model.Assignment, len(slow.Variables.Values))
+	for name, value := range slow.Variables.Values {
+		rows[name] = model.Assignment{Value: value}
+	}
+	return expandOptions(n, rows)
+}
+
+// AreRead reports whether all settings of a node were read since its server started.
+func AreRead(n *model.Node) bool {
+	if n.Sample == nil {
+		return false
+	}
+	s := n.Sample.Slow.Settings
+	return s != nil && len(s.Rows) > 0 && !s.At.Before(n.Restart)
+}
+
+// IsSecret reports whether a setting's value may be a credential.
+func IsSecret(name string) bool {
+	return name == "wsrep_sst_auth" || name == "file_key_management_filekey" || secretName.MatchString(name)
+}
+
+var secretName = regexp.MustCompile(`password$|keyring|_key_data|_token$`)

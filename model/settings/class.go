@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -75,12 +76,18 @@ func ClassOf(name string) (class ConfigClass, why string) {
 			return ConfigEqual, Equal[i].Why
 		}
 	}
-	for _, pattern := range perNode {
-		if begin, some := strings.CutSuffix(pattern, "*"); pattern == name || some && strings.HasPrefix(name, begin) {
-			return ConfigLocal, ""
-		}
+	if matches(perNode, name) {
+		return ConfigLocal, ""
 	}
 	return ConfigFree, ""
+}
+
+// matches reports whether a name is in a list. A trailing * matches a prefix.
+func matches(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		begin, some := strings.CutSuffix(pattern, "*")
+		return pattern == name || (some && strings.HasPrefix(name, begin))
+	})
 }
 
 // Equal names what should not differ between nodes, and what happens if it does.

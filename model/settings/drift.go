@@ -1,6 +1,8 @@
 package settings
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -28,19 +30,77 @@ type FileSetting struct {
 	Value string
 }
 
+// transient are the variables that hold a state or give a command, which nobody wants to outlast a restart.
+var transient = []string{
+	"auto_increment_increment", "auto_increment_offset", "gtid_binlog_state", "gtid_purged", "gtid_slave_pos",
+	"innodb_buffer_pool_dump_now", "innodb_buffer_pool_load_abort", "innodb_buffer_pool_load_now", "pc.bootstrap",
+	"evs.evict", "gmcast.isolate", "pxc_maint_mode", "sql_slave_skip_counter", "wsrep_desync", "wsrep_reject_queries",
+	"wsrep_start_position", "socket.ssl_reload",
+}
+
+// Agrees reports whether a server that reads a value in an option file may show it as the running one.
+func Agrees(name, running, written string) bool {
+	_, showsSwitch := model.ParseBool(running)
+	_, isSwitch := model.ParseBool(written)
+	switch {
+	case Equivalent(name, running, written):
+		return true
+	case name == "log_bin": // its value in a file is the name of the logs
+		return showsSwitch && Equivalent(name, running, "ON") && (!isSwitch || written == "")
+	case expands(name, written):
+		has := strings.Split(strings.ToLower(running), ",")
+		lacks := func(item string) bool { return !slices.Contains(has, strings.TrimSpace(item)) }
+		return !slices.ContainsFunc(strings.Split(strings.ToLower(written), ","), lacks)
+	case strings.HasPrefix(name, "character_set_"), strings.HasPrefix(name, "collation_"):
+		return strings.EqualFold(strings.Replace(running, "utf8mb3", "utf8", 1), written)
+	}
+	return isRounded(name, running, written) || isCompleted(running, written)
+}
+
+var compositeMode = regexp.MustCompile(`(?i)\b(ANSI|TRADITIONAL|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL)\b`)
+
+// expands reports whether the server adds items to a list.
+func expands(name, written string) bool {
+	return name == "optimizer_switch" || (name == "sql_mode" && compositeMode.MatchString(written))
+}
+
+// isRounded reports whether the server has made a size a multiple of its unit.
+func isRounded(name, running, written string) bool {
+	have, want := ParseSize(running), ParseSize(written)
+	if !have.Known || !want.Known || !sizes.MatchString(name) {
+		return false
+	}
+	unit := int64(4 << 10)
+	if name == "innodb_buffer_pool_size" {
+		unit = 128 << 20
+	}
+	return want.V%unit != 0 && max(have.V-want.V, want.V-have.V) < unit
+}
+
+// isCompleted reports whether the server has added a directory, a slash, an extension or a scheme to a value.
+func isCompleted(running, written string) bool {
+	isPlace := strings.Contains(running, "/")
+	return isPlace && written != "" && slices.ContainsFunc([]string{"", "/", ".err"}, func(end string) bool {
+		return running == written+end || strings.HasSuffix(running, "/"+written+end)
+	})
+}
+
 // DriftOf compares a running value with the option files, or with the default if they do not set it.
 func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
+	if IsSecret(name) || matches(transient, name) {
+		return DriftUnknown
+	}
 	if !file.Read {
 		return driftWithoutFiles(name, a)
 	}
 	if file.Set {
 		switch {
-		case Equivalent(name, a.Value, file.Value):
+		case Agrees(name, a.Value, file.Value):
 			return DriftNone
 		case a.Origin == model.OriginRuntime:
 			return DriftLost
-		case a.Origin == model.OriginCommand || a.Origin == model.OriginPersisted:
-			// Both override the files, also after a restart.
+		case a.Origin == model.OriginCommand, a.Origin == model.OriginPersisted, a.Origin == model.OriginAuto:
+			// These override the files, also after a restart.
 			return DriftNone
 		}
 		return DriftNext
@@ -65,7 +125,7 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 // driftWithoutOrigin handles settings that are not in the files and have no reported origin, such as provider options.
 func driftWithoutOrigin(name string, a *model.Assignment) Drift {
 	switch {
-	case a.Default == "":
+	case a.Default == "", matches(derivedOptions, name):
 		return DriftUnknown
 	case Equivalent(name, a.Value, a.Default):
 		return DriftNone
@@ -95,29 +155,32 @@ func (d Drift) String() string { return driftWords[d] }
 // FileSettingOf looks up a variable or provider option in option file values, which are keyed by name with underscores.
 func FileSettingOf(written map[string]string, name string) FileSetting {
 	out := FileSetting{Read: true}
-	if !strings.Contains(name, ".") {
-		for _, alias := range aliases(name) {
-			if value, ok := written[alias]; ok {
-				out.Set, out.Value = true, value
-			}
+	if IsOption(name) {
+		out.Value, out.Set = model.ProviderOption(strings.Trim(written[ProviderList], `"'`), name)
+		return out
+	}
+	if opposite, skips := strings.CutPrefix(name, "skip_"); skips && written[opposite] == "0" {
+		out.Set, out.Value = true, "ON" // without a value, it was read as a switch that is turned off
+	}
+	for _, alias := range Aliases(name) {
+		if value, ok := written[alias]; ok {
+			out.Set, out.Value = true, value
 		}
-		return out
 	}
-	if out.Value, out.Set = written[model.PluginVariable(name)]; out.Set {
-		return out
-	}
-	out.Value, out.Set = model.ProviderOption(strings.Trim(written["wsrep_provider_options"], `"'`), name)
 	return out
 }
 
-// renamed maps old setting names to new ones.
+// renamed maps settings to their other names.
 var renamed = map[string]string{
 	"wsrep_slave_threads": "wsrep_applier_threads", "log_slave_updates": "log_replica_updates",
 	"tx_isolation": "transaction_isolation", "storage_engine": "default_storage_engine",
+	"tx_read_only": "transaction_read_only", "time_zone": "default_time_zone", "slow_query_log": "log_slow_query",
+	"long_query_time": "log_slow_query_time", "slow_query_log_file": "log_slow_query_file",
+	"min_examined_row_limit": "log_slow_min_examined_row_limit", "tmp_table_size": "tmp_memory_table_size",
 }
 
-// aliases returns every name of a setting.
-func aliases(name string) []string {
+// Aliases returns every name of a setting.
+func Aliases(name string) []string {
 	out := []string{name}
 	for a, b := range renamed {
 		if a == name {

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"maps"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -22,28 +23,33 @@ func IsDurationOption(option string) bool {
 	return ok
 }
 
-// ExpandProviderOptions gives each provider option its own row, named the same on all servers. With the provider plugin
-// (MariaDB 11.4 and later) each is also a variable with a different spelling, and wsrep_provider_options keeps its
-// startup value.
-func ExpandProviderOptions(rows map[string]model.Assignment) {
-	whole := rows[providerOptionsName].Value
-	delete(rows, providerOptionsName)
-	for name, value := range model.ProviderOptions(whole) {
+// ProviderList is the variable that holds all provider options.
+const ProviderList = "wsrep_provider_options"
+
+// IsOption reports whether a name is that of a provider option, and not of a variable.
+func IsOption(name string) bool { return strings.Contains(name, ".") }
+
+// expandOptions returns the rows with one for each provider option, in place of their list and of the variables of the
+// provider plugin.
+func expandOptions(n *model.Node, rows map[string]model.Assignment) map[string]model.Assignment {
+	out := maps.Clone(rows)
+	maps.DeleteFunc(out, func(name string, _ model.Assignment) bool {
+		_, ofPlugin := OptionOfPlugin(name)
+		return ofPlugin || name == ProviderList
+	})
+	for name, value := range model.ProviderOptions(rows[ProviderList].Value) {
 		name = strings.ToLower(name)
-		// The server reports an origin only for the whole string.
-		rows[name] = model.Assignment{Value: value, Default: ProviderDefaults[name]}
+		out[name] = optionRow(n, rows, name, value)
 	}
-	for name, a := range rows {
-		option, ok := OptionOfPlugin(name)
-		if !ok {
-			continue
-		}
-		// The server reports its startup value as the default.
-		a.Default = ProviderDefaults[option]
-		if a.Origin != model.OriginRuntime {
-			a.Origin = model.OriginUnknown
-		}
-		rows[option] = a
-		delete(rows, name)
+	return out
+}
+
+// optionRow describes a provider option. Only the provider plugin tells whether a single one was set at runtime.
+func optionRow(n *model.Node, rows map[string]model.Assignment, name, value string) model.Assignment {
+	own := rows[model.PluginVariable(name)]
+	a := model.Assignment{Value: value, Default: ProviderDefault(n.Sample.Server.Flavour, name), Fixed: own.Fixed}
+	if own.Origin == model.OriginRuntime {
+		a.Origin = own.Origin
 	}
+	return a
 }

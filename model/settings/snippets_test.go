@@ -13,35 +13,35 @@ func TestSnippetsForOptionFileHieraAndAnsible(t *testing.T) {
 		name, value string
 		written     map[string]string
 		file, yaml  string
-		partial     bool
 	}{
-		{"max_connections", "200", map[string]string{}, "max_connections = 200", "max_connections: 200", false},
-		{"max_connections", "200", nil, "max_connections = 200", "max_connections: 200", false},
-		{"log_output", "FILE", nil, "log_output = FILE", "log_output: 'FILE'", false},
-		{"wsrep_log_conflicts", "ON", nil, "wsrep_log_conflicts = ON", "wsrep_log_conflicts: 'ON'", false},
-		{"long_query_time", "1.50", nil, "long_query_time = 1.50", "long_query_time: '1.50'", false},
-		{"sql_mode", "", nil, "sql_mode = ", "sql_mode: ''", false},
-		{"init_connect", "SET @a = 'x' # y", nil, `init_connect = "SET @a = 'x' # y"`, `init_connect: '"SET @a = ''x'' # y"'`, false},
-		{"wsrep_applier_threads", "8", map[string]string{"wsrep_slave_threads": "4"}, "wsrep_slave_threads = 8", "wsrep_slave_threads: 8", false},
+		{"max_connections", "200", map[string]string{}, "max_connections = 200", "max_connections: 200"},
+		{"max_connections", "200", nil, "max_connections = 200", "max_connections: 200"},
+		{"log_output", "FILE", nil, "log_output = FILE", "log_output: 'FILE'"},
+		{"wsrep_log_conflicts", "ON", nil, "wsrep_log_conflicts = ON", "wsrep_log_conflicts: 'ON'"},
+		{"long_query_time", "1.50", nil, "long_query_time = 1.50", "long_query_time: '1.50'"},
+		{"sql_mode", "", nil, "sql_mode = ", "sql_mode: ''"},
+		{"init_connect", "SET @a = 'x' # y", nil, `init_connect = "SET @a = 'x' # y"`, `init_connect: '"SET @a = ''x'' # y"'`},
+		{"wsrep_applier_threads", "8", map[string]string{"wsrep_slave_threads": "4"}, "wsrep_slave_threads = 8", "wsrep_slave_threads: 8"},
 		{
 			"gcs.fc_limit", "100",
 			map[string]string{"wsrep_provider_options": "gcache.size=1G;gcs.fc_limit = 16; pc.weight=2;"},
-			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100; pc.weight=2", "wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100; pc.weight=2'", false,
+			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100; pc.weight=2", "wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100; pc.weight=2'",
 		},
 		{
 			"gcs.fc_limit", "100",
 			map[string]string{"wsrep_provider_options": `"gcache.size=1G"`},
-			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100", "wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100'", false,
+			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100", "wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100'",
 		},
-		{"gcs.fc_limit", "100", map[string]string{}, "wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'", false},
-		{"gcs.fc_limit", "100", nil, "wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'", true},
+		{"gcs.fc_limit", "100", map[string]string{}, "wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'"},
+		{"time_zone", "+01:00", nil, "default_time_zone = +01:00", "default_time_zone: '+01:00'"},
+		{"server_audit_logging", "ON", nil, "loose_server_audit_logging = ON", "loose_server_audit_logging: 'ON'"},
 	} {
 		got := SnippetsFor(c.name, c.value, c.written)
 		want := Snippets{
 			OptionFile: []string{"[mysqld]", c.file}, Hiera: []string{"mysql::server::override_options:", "  mysqld:", "    " + c.yaml},
-			Ansible: []string{"mysqld:", "  " + c.yaml}, Partial: c.partial,
+			Ansible: []string{"mysqld:", "  " + c.yaml},
 		}
-		if !slices.Equal(got.OptionFile, want.OptionFile) || !slices.Equal(got.Hiera, want.Hiera) || !slices.Equal(got.Ansible, want.Ansible) || got.Partial != want.Partial {
+		if !slices.Equal(got.OptionFile, want.OptionFile) || !slices.Equal(got.Hiera, want.Hiera) || !slices.Equal(got.Ansible, want.Ansible) {
 			t.Errorf("%s=%s with %v:\n%+v\nwant\n%+v", c.name, c.value, c.written, got, want)
 		}
 	}

@@ -118,7 +118,7 @@ func rollTarget(
 	if o.dry {
 		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	}
-	w, lasting, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks)
+	w, lasting, stop, err := startWalkthrough(ctx, std, sessions, t, hosts, audit, false, withLinks|rolling.Demand)
 	if err != nil {
 		return err
 	}

@@ -218,10 +218,14 @@ func (m *DialogMode) addChoices(e *console.Env, p *console.Page) {
 		p.Item(e.Mark(e.St.Key, m.alternativeKey()), e.St.Text, "Instead: "+step.Alternative())
 	}
 	c, offers := m.Proposal.(chooser)
-	if !offers || len(m.Plan.Steps) == 0 {
+	_, ofSetting := m.Proposal.(*settingProposal) // if one way is refused, the other may be open
+	if !offers || (len(m.Plan.Steps) == 0 && !ofSetting) {
 		return
 	}
 	labels, chosen := c.choices()
+	if len(labels) < 2 && ofSetting {
+		return
+	}
 	l := e.Line(p.Width).To(1)
 	for i, label := range labels {
 		if i == *chosen {

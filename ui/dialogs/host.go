@@ -50,7 +50,15 @@ func (h *hostProposal) Next(s *console.Console) tea.Cmd {
 	return s.HostCache.Read(s, h.node, h.allHosts, h.maxAge())
 }
 
-func (h *hostProposal) Demand() model.Subject { return PlanDemand }
+func (h *hostProposal) Demand() model.Subject { return PlanDemand | demandOf(h.id) }
+
+// demandOf returns what an action needs beyond any plan.
+func demandOf(action string) model.Subject {
+	if action == service.Restart {
+		return model.SubjectSettings
+	}
+	return 0
+}
 
 func (h *hostProposal) Pending() string { return h.pending }
 

@@ -18,12 +18,12 @@ func persistText(all []variables.ConfigLines) string {
 	return strings.Join(parts, "\n")
 }
 
-// PersistLines renders the lines that make settings persistent. galeratop never edits the files itself.
+// PersistLines renders the lines that make settings persistent.
 func PersistLines(e *console.Env, all []variables.ConfigLines, width int) []string {
 	if len(all) == 0 {
 		return nil
 	}
-	p := e.PlanPage(width, true).Rule("To persist it", "add this to the files; galeratop does not", "y copies", e.St.Dim)
+	p := e.PlanPage(width, true).Rule("To persist it", "add this to the files", "y copies", e.St.Dim)
 	for text := range strings.Lines(persistText(all)) {
 		text = strings.TrimRight(text, "\n")
 		st := e.St.Text

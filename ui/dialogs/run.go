@@ -47,7 +47,8 @@ func WhyNoRun(s *console.Console) string {
 
 // Demand returns the data needed to verify a run.
 func (m *RunMode) Demand() model.Subject {
-	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | PlanDemand
+	const threads = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
+	return threads | PlanDemand | demandOf(m.Run.Plan.Action)
 }
 
 // Press handles a key press.

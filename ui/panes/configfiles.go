@@ -1,19 +1,69 @@
 package panes
 
 import (
+	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
 // filesMsg carries the contents of the option files.
-type filesMsg []inventory.NodeOptions
+type filesMsg struct {
+	files []inventory.NodeOptions
+	pane  *Configuration // set if that has read them unasked
+}
+
+// filesInterval is how often the open pane reads the option files.
+const filesInterval = 10 * time.Second
+
+var _ console.Fetcher = (*Configuration)(nil)
+
+// Next reads the option files from time to time, so that the pane says what the next restart would change.
+func (p *Configuration) Next(s *console.Console) tea.Cmd {
+	if s.Opt.Files == nil || p.readsFiles || s.Rewound || s.Now().Sub(p.filesRead) < filesInterval || len(s.Snap.Nodes) == 0 {
+		return nil
+	}
+	p.readsFiles = true
+	ctx, files, nodes := s.Ctx, s.Opt.Files, model.NodesWhere(s.Snap.Nodes, (*model.Node).Up)
+	return func() tea.Msg { return filesMsg{files.Files(ctx, nodes), p} }
+}
+
+// pendingLines says how far the values are that configuration management has to bring, and forgets those in effect.
+func (p *Configuration) pendingLines(width int) (lines []string) {
+	e := p.e
+	e.Pending = slices.DeleteFunc(e.Pending, func(o variables.Order) bool {
+		var unwritten, notRunning []*model.Node
+		for _, n := range model.NodesWhere(e.Snap.Members().Nodes, func(n *model.Node) bool { return o.Node == "" || n.ID == o.Node }) {
+			if file := e.Files[n.ID].Setting(o.Name); !file.Set || !settings.Agrees(o.Name, o.Value, file.Value) {
+				unwritten = append(unwritten, n)
+			}
+			if a, _, _ := settings.AssignmentOf(n, o.Name); !settings.Agrees(o.Name, a.Value, o.Value) {
+				notRunning = append(notRunning, n)
+			}
+		}
+		text := "Pending: " + o.Name + " = " + e.Setting(o.Name, o.Value)
+		switch {
+		case len(unwritten) > 0:
+			text += " is not in the option files of " + humanize.And(model.Names(unwritten)) + " yet."
+		case len(notRunning) > 0:
+			text += ` is in the option files, and waits for ":rolling restart".`
+		default:
+			return true
+		}
+		lines = e.AppendProse(lines, e.St.Notice, text, width)
+		return false
+	})
+	return lines
+}
 
 // WhyNoFiles returns why the option files cannot be read, or "".
 func WhyNoFiles(o *console.Options) string {
@@ -30,11 +80,12 @@ func WhyNoFiles(o *console.Options) string {
 func readFiles(s *console.Console) tea.Cmd {
 	ctx, files, nodes := s.Ctx, s.Opt.Files, s.Snap.Nodes
 	s.Notify("reading the option files on the hosts")
-	return func() tea.Msg { return filesMsg(files.Files(ctx, nodes)) }
+	return func() tea.Msg { return filesMsg{files: files.Files(ctx, nodes)} }
 }
 
 // Apply stores the result. A failed read replaces earlier contents, so stale values are never shown as current.
-func (read filesMsg) Apply(s *console.Console) bool {
+func (m filesMsg) Apply(s *console.Console) bool {
+	read := m.files
 	if s.Files == nil {
 		s.Files = make(map[string]*inventory.NodeOptions, len(read))
 	}
@@ -46,9 +97,14 @@ func (read filesMsg) Apply(s *console.Console) bool {
 			failed = append(failed, n.Name+": "+r.Options.Unknown)
 		}
 	}
-	if s.Message = "compared with the option files of " + humanize.Count(len(read)-len(failed), "node"); len(failed) > 0 {
+	s.Pane().Refresh()
+	if m.pane != nil {
+		m.pane.readsFiles, m.pane.filesRead = false, s.Now()
+		return true
+	}
+	s.Message = "compared with the option files of " + humanize.Count(len(read)-len(failed), "node")
+	if len(failed) > 0 {
 		s.Message += "; not read: " + model.Printable(strings.Join(failed, "; "), 300)
 	}
-	s.Pane().Refresh()
 	return true
 }

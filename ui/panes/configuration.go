@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -25,6 +26,9 @@ type Configuration struct {
 	number  map[string]uint64
 	// These choose the columns. allSame means that each listed setting has one value on all nodes.
 	showsGroups, allSame bool
+	// readsFiles is set while the option files are being read, and filesRead is when that has last ended.
+	readsFiles bool
+	filesRead  time.Time
 }
 
 var (
@@ -217,6 +221,7 @@ func (p *Configuration) View(width, height int) []string {
 	if calm {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.allClearText()).String())
 	}
+	lines = append(lines, p.pendingLines(width)...)
 	about := p.inFull(width, p.List.Spare(height-len(lines)))
 	if about == nil {
 		about = p.Preview(width, height)
@@ -257,7 +262,7 @@ func (p *Configuration) rule(width int) string {
 	detail := fmt.Sprintf("%s: %d of %d", configViews[p.view].name, len(p.List.Rows), len(p.List.All))
 	detail = p.Count(p.e, detail)
 	if slices.ContainsFunc(p.List.Rows, func(r *configRow) bool { return r.drift() > settings.DriftNone }) {
-		detail += ", * set at runtime"
+		detail += ", * changes at a restart"
 	}
 	note := p.List.Window()
 	if n := p.List.Unseen; n > 0 && len(p.List.Rows) > 0 {

@@ -1,6 +1,8 @@
 package panes
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -28,6 +30,8 @@ func SettingKeys(s *console.Console) []console.Action {
 			InFooter("change").Unless(func() string { return whyUnchangeable(s, p) }),
 		console.Do("change the setting on all nodes, one after the other", func(s *console.Console) { s.Mode = newSettingPrompt(s, p.chosen(s), "") }, "C").
 			InFooter("on all").Unless(func() string { return whyUnchangeable(s, p) }),
+		console.Do("remove the setting from galeratop's option file", func(s *console.Console) { unset(s, p.chosen(s)) }, "D").
+			Unless(func() string { return cmp.Or(whyUnchangeable(s, p), s.WhyNoFiles) }),
 		console.Do("since the start", func(s *console.Console) { s.Mode = &changesMode{under: s.Mode} }, "m").
 			Detail("settings changed while the console ran"),
 	}
@@ -51,6 +55,16 @@ func whyUnchangeable(s *console.Console, p *Configuration) string {
 		return "no row selected"
 	}
 	return variables.Forbidden(s.Present().Nodes, r.Name)
+}
+
+// unset forgets a pending value, or else proposes to take the setting out of galeratop's option file.
+func unset(s *console.Console, r *configRow) {
+	if i := slices.IndexFunc(s.Pending, func(o variables.Order) bool { return o.Name == r.Name }); i >= 0 {
+		s.Pending = slices.Delete(s.Pending, i, i+1)
+		s.Notify("the change of " + r.Name + " is no longer pending")
+		return
+	}
+	dialogs.ProposeSetting(s, variables.Order{Name: r.Name, Remove: true})
 }
 
 // changeOne asks for the node, if there are several, and then for the value.
@@ -90,9 +104,7 @@ func (m *settingPrompt) submit(s *console.Console) error {
 	if err := variables.Check(s.Present(), m.order()); err != nil {
 		return err
 	}
-	c := &dialogs.ChangeProposal{Node: m.node, Session: s.Session(), ExtraDemand: settingDemand}
-	c.First = variables.Plan(s.Present(), c.Session, m.order())
-	dialogs.Propose(s, c)
+	dialogs.ProposeSetting(s, m.order())
 	return nil
 }
 

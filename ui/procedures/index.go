@@ -24,7 +24,7 @@ func (r *Rolling) ChangeIndex(s *console.Console, change *alter.Order) {
 
 // resumeIndex shows the index change that runs here, or else the one that the journal has.
 func (r *Rolling) resumeIndex(s *console.Console) tea.Cmd {
-	if r.demand != 0 && (r.unattended() || r.unseen) {
+	if r.demand == alter.Demand && (r.unattended() || r.unseen) {
 		r.show(s)
 		return nil
 	}

@@ -43,11 +43,25 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 	}
 }
 
+// RestartWith opens the restart that makes a setting take effect.
+func (r *Rolling) RestartWith(s *console.Console, asked console.RestartWith) {
+	if why := r.whyUnavailable(s); why != "" {
+		s.Notify(why)
+		return
+	}
+	if r.unattended() {
+		s.Notify("nothing was changed: this procedure has to end first")
+	}
+	o := r.defaults
+	o.Setting, o.Only = &asked.Edit, asked.Nodes
+	r.request(s, o)
+}
+
 // request shows the procedure for an order, or the one that is running.
 func (r *Rolling) request(s *console.Console, o rolling.Order) {
 	if !r.unattended() {
 		r.roller.Request(o)
-		r.title, r.returnHint, r.demand = "Rolling restart", `":rolling restart" returns to it`, 0
+		r.title, r.returnHint, r.demand = "Rolling restart", `":rolling restart" returns to it`, rolling.Demand
 		if o.Index != nil {
 			r.title, r.returnHint, r.demand = alter.Title(o.Index.IndexChange), `":rolling index" returns to it`, alter.Demand
 		}

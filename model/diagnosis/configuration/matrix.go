@@ -67,7 +67,7 @@ func SideBySide(s *model.Snapshot) Matrix {
 	names := make(map[string]bool, 800)
 	columns := make([]map[string]model.Assignment, len(m.Nodes))
 	for i, n := range m.Nodes {
-		columns[i] = assignments(n)
+		columns[i] = settings.Of(n)
 		for name := range columns[i] {
 			names[name] = true
 		}
@@ -83,29 +83,6 @@ func SideBySide(s *model.Snapshot) Matrix {
 	}
 	slices.SortStableFunc(m.Rows, func(a, b Row) int { return cmp.Compare(b.Level(), a.Level()) })
 	return m
-}
-
-// assignments returns a node's settings, with one entry per provider option. It ignores values read before the last
-// restart.
-func assignments(n *model.Node) map[string]model.Assignment {
-	if n.Sample == nil {
-		return nil
-	}
-	var out map[string]model.Assignment
-	slow := &n.Sample.Slow
-	switch {
-	case slow.Settings != nil && len(slow.Settings.Rows) > 0 && !slow.Settings.At.Before(n.Restart):
-		out = maps.Clone(slow.Settings.Rows)
-	case slow.Variables != nil && !slow.Variables.At.Before(n.Restart):
-		out = make(map[string]model.Assignment, len(slow.Variables.Values))
-		for name, value := range slow.Variables.Values {
-			out[name] = model.Assignment{Value: value}
-		}
-	default:
-		return nil
-	}
-	settings.ExpandProviderOptions(out)
-	return out
 }
 
 func findingsBySetting(s *model.Snapshot) map[string][]*model.Finding {
@@ -152,7 +129,7 @@ func (r *Row) compare(nodes []*model.Node) {
 		if !c.Known {
 			continue
 		}
-		r.AllDefault = r.AllDefault && c.isDefault(r.Name, nodes[i])
+		r.AllDefault = r.AllDefault && c.isDefault(r.Name)
 		if compared(nodes[i], r.Name) && (class != settings.ConfigUnique || !automatic[c.Value]) {
 			count[settings.Normalize(r.Name, c.Value)]++
 		}
@@ -218,25 +195,13 @@ func compared(n *model.Node, name string) bool {
 	return n.Status().InPrimary() && (n.Up() || !strings.HasPrefix(name, "auto_increment_"))
 }
 
-func (c *Cell) isDefault(name string, n *model.Node) bool {
-	if c.Origin == model.OriginCompiled || c.Origin == model.OriginAuto || c.isVendorDefault(name, n) {
+func (c *Cell) isDefault(name string) bool {
+	isRelease := name == "repl.proto_max"
+	if c.Origin == model.OriginCompiled || c.Origin == model.OriginAuto || isRelease {
 		return true
 	}
-	standard, known := settings.ProviderDefaults[name]
-	return known && settings.Equivalent(name, standard, c.Value) || c.Default != "" && settings.Equivalent(name, c.Default, c.Value)
-}
-
-// vendorDefaults are those of Codership's provider and of Percona's.
-var vendorDefaults = map[string][2]string{
-	"gcs.fc_limit": {"16", "100"}, "evs.send_window": {"4", "10"}, "evs.user_send_window": {"2", "4"},
-}
-
-func (c *Cell) isVendorDefault(name string, n *model.Node) bool {
-	both, known := vendorDefaults[name]
-	if known && n.Sample.Server.Flavour == model.FlavourPXC {
-		return c.Value == both[1]
-	}
-	return known && c.Value == both[0] || name == "repl.proto_max" // that one is the provider's release
+	_, mayBeEmpty := settings.ProviderDefaults[name]
+	return (c.Default != "" || mayBeEmpty) && settings.Equivalent(name, c.Default, c.Value)
 }
 
 // Summary lists the nodes by value, most common first: "db1 and db2 have 16, db3 has 200".

@@ -1,0 +1,81 @@
+package variables
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model/settings"
+)
+
+// Only a real start shows whether a line in an option file works.
+func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
+	t.Parallel()
+	c := cluster.Start(t, 3)
+	node, session := c.Node(2), actions.Session{Cluster: "shop"}
+	dir := filepath.Join(filepath.Dir(node.DefaultsFile), "conf.d")
+	actiontest.Must(t, os.Mkdir(dir, 0o755))
+	appendTo(t, node.DefaultsFile, "\n!includedir "+dir+"\n")
+	actiontest.Must(t, node.Exec(t.Context(), "INSTALL SONAME 'sql_errlog'"))
+	console := actiontest.LabConsole(t, c, "ops", session)
+	console.Runner.Options.Hosts = *actiontest.LabHosts(c)
+	readSettings(console)
+	id := console.NodeID("db2")
+	forecast := func() []settings.Change {
+		readSettings(console)
+		n := console.Latest().Node(id)
+		_, written, err := readOwn(t.Context(), console.Runner.Hosts(), n)
+		actiontest.Must(t, err)
+		return settings.AtRestart(n, written.Values)
+	}
+	if changes := forecast(); len(changes) > 0 {
+		t.Errorf("a restart of an untouched node is said to change %+v", changes)
+	}
+	write := func(e Edit) actions.Result {
+		return console.Runner.Start(t.Context(), PlanFile(console.Latest(), session, WriteFile, id, e)).Result()
+	}
+	wanted := []Edit{
+		{Name: "max_connections", Value: "300"},
+		{Name: "innodb_read_io_threads", Value: "3"},
+		{Name: "innodb_buffer_pool_size", Value: "256M"},
+		{Name: "sql_mode", Value: "NO_ZERO_DATE,STRICT_ALL_TABLES"},
+		{Name: "time_zone", Value: "+01:00"},
+		{Name: "init_connect", Value: "SET @a = 'x' # y"},
+		{Name: "gcs.fc_limit", Value: "100"},
+		{Name: "gcache.size", Value: "32M"},
+		{Name: "sql_error_log_rate", Value: "7"},
+	}
+	for _, e := range wanted {
+		if result := write(e); result.Stage != actions.Done {
+			t.Fatalf("%s: %+v", e, result)
+		}
+	}
+	for _, e := range []Edit{{Name: "sql_mode", Value: "NO_SUCH_MODE"}, {Name: "gcache.size", Value: "big"}} {
+		if result := write(e); result.Code != codeRejected {
+			t.Errorf("%s: %+v; want %s", e, result, codeRejected)
+		}
+	}
+	if changes := forecast(); len(changes) != len(wanted) {
+		t.Errorf("a restart is said to change %+v; want %v", changes, wanted)
+	}
+	actiontest.Must(t, node.Stop(t.Context()))
+	actiontest.Must(t, node.LaunchAsIs())
+	actiontest.Must(t, node.WaitSynced(t.Context()))
+	console = actiontest.LabConsole(t, c, "ops", session)
+	console.Runner.Options.Hosts, id = *actiontest.LabHosts(c), console.NodeID("db2")
+	if changes := forecast(); len(changes) > 0 {
+		t.Errorf("after the restart, the next one is said to change %+v", changes)
+	}
+	for _, e := range append(wanted, Edit{Name: "evs.suspect_timeout", Value: "PT3S"}) { // the last is in the lab's list
+		if a, _, _ := settings.AssignmentOf(console.Latest().Node(id), e.Name); !settings.Equivalent(e.Name, a.Value, e.Value) {
+			t.Errorf("%s is %q after the restart; want %q", e.Name, a.Value, e.Value)
+		}
+	}
+	if !strings.Contains(node.Log(), "Flow-control interval: [173, 173]") { // 100 times the root of the number of nodes
+		t.Error("Galera has not started with gcs.fc_limit = 100")
+	}
+}

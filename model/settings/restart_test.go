@@ -1,0 +1,76 @@
+package settings
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+func nodeWith(rows map[string]model.Assignment) *model.Node {
+	n := &model.Node{Link: model.LinkUp, Sample: &model.Sample{}}
+	n.Sample.Slow.Settings = &model.Settings{Rows: rows}
+	return n
+}
+
+func TestARestartLosesRuntimeValuesAndTakesThoseOfTheFiles(t *testing.T) {
+	file, runtime := model.OriginFile, model.OriginRuntime
+	n := nodeWith(map[string]model.Assignment{
+		"max_connections":      {Value: "500", Default: "151", Origin: runtime},
+		"innodb_io_capacity":   {Value: "200", Default: "200", Origin: model.OriginCompiled},
+		"long_query_time":      {Value: "1.000000", Default: "10.000000", Origin: runtime},
+		"log_slow_query_time":  {Value: "1.000000", Default: "10.000000", Origin: model.OriginCompiled},
+		ProviderList:           {Value: "gcs.fc_limit = 100; gcache.size = 1G; evs.install_timeout = PT15S", Origin: runtime},
+		"wsrep_desync":         {Value: "ON", Default: "OFF", Origin: runtime},
+		"wsrep_sst_auth":       {Value: "********", Origin: file},
+		"log_bin":              {Value: "ON", Origin: model.OriginCompiled},
+		"skip_name_resolve":    {Value: "ON", Default: "OFF", Origin: file},
+		"character_set_server": {Value: "utf8mb3", Origin: file},
+		"join_buffer_size":     {Value: "999424", Origin: file},
+		"optimizer_switch":     {Value: "mrr=on,semijoin=on", Origin: file},
+		"log_error":            {Value: "/var/log/mysql/db.err", Origin: file},
+	})
+	got := AtRestart(n, map[string]string{
+		"innodb_io_capacity": "400", ProviderList: "gcache.size=2G", "log_bin": "/var/log/bin", "name_resolve": "0",
+		"character_set_server": "utf8", "join_buffer_size": "1000000", "optimizer_switch": "mrr=on",
+		"log_error": "/var/log/mysql/db",
+	})
+	want := []Change{
+		{Name: "gcache.size", Now: "1G", Next: "2G"},
+		{Name: "gcs.fc_limit", Now: "100", Next: "16", Lost: true, ToDefault: true},
+		{Name: "innodb_io_capacity", Now: "200", Next: "400"},
+		{Name: "long_query_time", Now: "1.000000", Next: "10.000000", Lost: true, ToDefault: true},
+		{Name: "max_connections", Now: "500", Next: "151", Lost: true, ToDefault: true},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("a restart changes\n%+v\nwant\n%+v", got, want)
+	}
+}
+
+func TestLinesForUnreadFilesKeepTheOptionsThatWereGiven(t *testing.T) {
+	const list = "base_host = 10.0.0.1; base_port = 4567; gcache.size = 2G; gcs.fc_limit = 16; " +
+		"ist.recv_addr = 10.0.0.1; gmcast.listen_addr = tcp://0.0.0.0:4567; socket.ssl_key = /etc/key.pem"
+	got := GivenOptions(nodeWith(map[string]model.Assignment{ProviderList: {Value: list}}))
+	if want := "gcache.size=2G; socket.ssl_key=/etc/key.pem"; got != want {
+		t.Errorf("the given options are %q; want %q", got, want)
+	}
+}
+
+func TestTheOwnFileChangesOneSettingAndKeepsTheRest(t *testing.T) {
+	const byHand = "wait-timeout=60\n"
+	own := (NoValues+byHand).With("max_connections", "300", "").With("gcs.fc_limit", "100", "gcache.size=1G").
+		With("max_connections", "400", "").With("gcs.fc_factor", "0.8", "gcache.size=2G;")
+	if got, want := own.List(), "gcache.size=2G; gcs.fc_limit=100; gcs.fc_factor=0.8"; got != want {
+		t.Errorf("the list is %q; want %q", got, want)
+	}
+	if own.Has("gcache.size") || !own.Has("gcs.fc_limit") || !own.Has("wait_timeout") {
+		t.Errorf("it has the wrong settings:\n%s", own)
+	}
+	if got := HiddenOptions("gcache.size = 2G; socket.ssl=yes", own.List()); !slices.Equal(got, []string{"socket.ssl=yes"}) {
+		t.Errorf("it hides %q; want the option that came later", got)
+	}
+	got := own.Without("gcs.fc_limit", "").Without("max_connections", "").Without("gcs.fc_factor", "")
+	if got != NoValues+byHand {
+		t.Errorf("without its values it is\n%s", got)
+	}
+}
