@@ -31,7 +31,7 @@ func TestReferenceOfActions(t *testing.T) {
 		model.RemoveQueryRule: "Remove that rule (`a` on its finding)",
 		alter.Index:           "Add or drop an index on one node (`F`, `ddl --run`)",
 		alter.IndexAtOnce:     "Add or drop an index on all nodes at once (`F`, `ddl --run`)",
-		alter.Instant:         "Instant schema change (`ddl --run`)",
+		alter.Instant:         "Harmless schema change (`ddl --run`)",
 	}
 	onHost := map[string]string{}
 	for _, a := range service.Actions() {

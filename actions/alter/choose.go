@@ -46,3 +46,10 @@ func IndexOf(ctx context.Context, r *actions.Runner, sql, schema string, unfinis
 	}
 	return nil
 }
+
+// NeedsAllNodes reports whether the nodes may not differ in an index, so that its change can only run as it is. It does
+// not call Judge, whose reads of the table would be timed as the application's.
+func NeedsAllNodes(ctx context.Context, r *actions.Runner, change *ddl.IndexChange) bool {
+	unfit := func(c Copy) bool { return c.Err == nil && change.NodeByNode(c.Table.Table, c.Children) != nil }
+	return slices.ContainsFunc(Read(ctx, r, change.Table, nil), unfit)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
@@ -51,14 +52,19 @@ func Judge(ctx context.Context, r *actions.Runner, sql string, o ddlimpact.Optio
 func (j *Judged) result() *ddlimpact.Result { return j.Report.Statements[0] }
 
 // Runnable reports whether it may run as it is, on all nodes at once.
-func (j *Judged) Runnable() bool {
-	r := j.result()
-	alters := r.Kind == ddl.AlterTable && strings.HasPrefix(strings.ToUpper(r.SQL), "ALTER")
-	return alters && r.Algorithm == ddl.Instant && r.Verdict == ddlimpact.Harmless
-}
+func (j *Judged) Runnable() bool { return j.result().Runnable() }
 
-// onlyInstant makes the servers refuse if the forecast is wrong.
-const onlyInstant = ", ALGORITHM=INSTANT"
+// indexStatement matches CREATE INDEX and DROP INDEX, which take ALGORITHM without a comma, or not at all.
+var indexStatement = lazy.Regexp(`(?is)^(set statement .*?\bfor )?(create|drop)\b`)
+
+// bounded returns the statement with the algorithm that was forecast, so that the servers refuse a costlier one.
+func bounded(r *ddlimpact.Result) string {
+	takesAlgorithm := r.Kind == ddl.AlterTable && r.Operation == "" && !indexStatement().MatchString(r.SQL)
+	if !takesAlgorithm || r.Algorithm == ddl.Unknown || r.Algorithm == ddl.Copy {
+		return r.SQL
+	}
+	return r.SQL + ", ALGORITHM=" + r.Algorithm.String()
+}
 
 // Plan returns the plan to run it as it is.
 func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
@@ -67,9 +73,12 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	p.Subject = j
 	p.AddRisk("galeratop cannot undo the change. Whatever it drops is lost.",
 		"All writes wait for "+r.Stall.String()+".")
-	found := append([]string{r.Algorithm.String()}, addNotes(p, slices.Concat(r.Blockers, r.Notes))...)
-	instant := actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; "))
-	p.Add(instant.RefusedAs(CodeNotHarmless))
+	if r.Algorithm > ddl.Instant {
+		p.AddRisk("Transactions that use the table are aborted, a CALL too. One with an older snapshot can get error 1412.")
+	}
+	obstacles := addNotes(p, slices.Concat(r.Blockers, r.Notes))
+	found := strings.Join(append([]string{"ddl says " + r.Verdict.String()}, obstacles...), "; ")
+	p.Add(actions.Require(j.Runnable(), "it is harmless, and nothing is in its way", found).RefusedAs(CodeNotHarmless))
 	return p
 }
 
@@ -132,7 +141,7 @@ func (j *Judged) script() (all []string) {
 	if schema := j.result().Schema; schema != "" {
 		all = append(all, "USE "+quote.Name(schema))
 	}
-	return append(all, j.result().SQL+onlyInstant)
+	return append(all, bounded(j.result()))
 }
 
 func executeInstant(ctx context.Context, r *actions.Run, step int) actions.Outcome {
@@ -174,21 +183,26 @@ func runOnAll(ctx context.Context, r *actions.Run, n *model.Node, script ...stri
 }
 
 func verifyInstant(ctx context.Context, r *actions.Run, steps []int) {
-	verifyAlike(ctx, r, steps, r.Plan.Subject.(*Judged).result().Tables[0])
+	verifyAlike(ctx, r, steps, r.Plan.Subject.(*Judged).result().Tables...)
 }
 
-func verifyAlike(ctx context.Context, r *actions.Run, steps []int, table ddl.Name) {
-	var all Copies
+func verifyAlike(ctx context.Context, r *actions.Run, steps []int, tables ...ddl.Name) {
+	copies := map[ddl.Name]Copies{}
 	r.Watch(steps, r.Runner.Options.VerifyTimeout, func(int) (actions.Stage, string) {
-		all = Read(ctx, r.Runner, table, all)
-		switch known := all.Known(); {
-		case all.Gone():
-			return actions.Done, "The table is renamed on all nodes."
-		case known.Verdict != actions.Met:
-			return actions.Verifying, humanize.Sentence("The table cannot be read " + known.Evidence)
-		case len(all.Differences(true)) > 0:
-			return actions.Verifying, "The table differs between " + strings.Join(all.Differences(true), "; ") + "."
+		text := "No node has " + model.Printable(tables[0].String(), 200) + " any more."
+		for _, table := range tables {
+			all := Read(ctx, r.Runner, table, copies[table])
+			copies[table] = all
+			switch known := all.Known(); {
+			case all.Gone():
+				continue
+			case known.Verdict != actions.Met:
+				return actions.Verifying, humanize.Sentence("The table cannot be read " + known.Evidence)
+			case len(all.Differences(true)) > 0:
+				return actions.Verifying, "The table differs between " + strings.Join(all.Differences(true), "; ") + "."
+			}
+			text = "The table's definition is the same on all nodes."
 		}
-		return actions.Done, "The table's definition is the same on all nodes."
+		return actions.Done, text
 	})
 }

@@ -93,6 +93,9 @@ func (m *migration) judge(ctx context.Context, statements []script.Statement) (*
 		m.conclude(r)
 		report.Verdict = max(report.Verdict, r.Verdict)
 	}
+	if len(statements) == 1 && m.galera {
+		report.Statements[0].adviseRun()
+	}
 	return report, nil
 }
 
@@ -108,7 +111,7 @@ func (m *migration) statement(ctx context.Context, text script.Statement) *Resul
 		m.doubts.add(r, text.Err != nil)
 		return r
 	}
-	r.Kind, r.Tables = s.Kind, s.Tables
+	r.Kind, r.Tables, r.Operation = s.Kind, s.Tables, s.Operation()
 	if !m.checkSyntax(ctx, r, s) {
 		return r
 	}
@@ -177,6 +180,7 @@ func (m *migration) define(ctx context.Context, r *Result, s *ddl.Statement) {
 		s.Tables = m.tablesOf(ctx, r, s.Schema)
 	}
 	temporary := m.onlyTemporary(ctx, r, s)
+	r.inSession = temporary || s.Query != ""
 	var locked []ddl.Name
 	for _, name := range s.Tables {
 		locked = append(locked, m.related(ctx, r, name)...)

@@ -123,6 +123,18 @@ type Result struct {
 	Advice   string           `json:"advice,omitempty"`
 	Command  string           `json:"command,omitempty"`      // for a POSIX shell
 	Index    *ddl.IndexChange `json:"index_change,omitempty"` // set if it may be made node by node
+
+	Operation string `json:"-"` // the clause of an ALTER that concerns the whole table, such as "drop partition"
+	inSession bool   // it is about a temporary table, or writes rows
+}
+
+// Runnable reports whether galeratop runs the statement as it is.
+func (r *Result) Runnable() bool { return r.Verdict == Harmless && r.definesTables() }
+
+// definesTables reports whether the effect of the statement shows in the definitions of tables, where it is read back.
+func (r *Result) definesTables() bool {
+	kinds := []ddl.Kind{ddl.AlterTable, ddl.CreateTable, ddl.DropTable, ddl.RenameTable}
+	return slices.Contains(kinds, r.Kind) && !r.inSession
 }
 
 func (r *Result) add(notes ...Note) {

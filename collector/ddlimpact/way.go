@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
@@ -40,6 +41,21 @@ func (m *migration) advise(ctx context.Context, r *Result, t *table, c *ddl.Chan
 	r.Advice += "Run this, then again with --execute for --dry-run"
 	if len(t.now.Foreign) > 0 {
 		r.Advice += ". The tool renames the table's foreign keys"
+	}
+}
+
+// adviseRun says whether --run takes the advised way. The other ways have a command of their own.
+func (r *Result) adviseRun() {
+	switch {
+	case r.Way != AsItIs && r.Way != QuietTime:
+	case !r.definesTables():
+		r.Advice += ". Use your own client: --run only creates, alters, renames and drops tables"
+	case r.Way == AsItIs:
+		r.Advice += ". To run it, add --run"
+	default:
+		// The forecast is made again before the run, and varies with the load.
+		limit := (2 * r.Stall.High).Truncate(time.Second) + time.Second
+		r.Advice += ". To run it and accept the stall, add --run --max-stall=" + limit.String()
 	}
 }
 

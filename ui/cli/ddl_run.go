@@ -24,7 +24,8 @@ const ddlRunHelp = `
 
 --run makes one change, after you type the cluster's name. A non-unique index is added or dropped node by node: each is
 drained, changed on its own, and returned when it has caught up. If writers cannot be moved, a plain ALTER is proposed,
-with the time for which they wait. An instant change runs as it is. Anything else is refused.
+with the time for which they wait. Any other ALTER, CREATE, RENAME or DROP of a table runs as it is, if it is
+harmless; --max-stall says which stall you accept. Anything else is refused.
 galeratop doctor prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or left before
 the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
 
@@ -51,7 +52,7 @@ func newDDLCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.
 		}
 		return judge(c, args)
 	}
-	c.Flags().BoolVar(&o.run, "run", false, "make the change, if it is one index or instant")
+	c.Flags().BoolVar(&o.run, "run", false, "make the change, if it is one index or harmless")
 	c.Flags().BoolVar(&o.resume, "resume", false, "finish an index change that was left half done")
 	c.Flags().BoolVar(&o.Undo, "undo", false, "take back an index change that was left half done")
 	c.Flags().DurationVar(&o.Drain, "drain", rolling.DefaultDrain,
@@ -107,7 +108,7 @@ func alterTarget(
 	switch {
 	case o.Statement != "":
 		change := alter.IndexOf(ctx, w.Runner, o.Statement, o.Judging.Schema, order)
-		if change == nil {
+		if change == nil || alter.NeedsAllNodes(ctx, w.Runner, change) {
 			return withRefusedCode(runAsItIs(ctx, w, o))
 		}
 		order = &alter.Order{IndexChange: *change}
@@ -125,14 +126,14 @@ func alterTarget(
 	return withRefusedCode(w.Run(ctx, lasting))
 }
 
-// runAsItIs runs an instant change, and only advises on any other.
+// runAsItIs runs a harmless change, and only advises on any other.
 func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o AlterOptions) error {
 	j, err := alter.Judge(ctx, w.Runner, o.Statement, o.Judging)
 	if err != nil {
 		return err
 	}
 	if !j.Runnable() {
-		w.Print(j.Report.Text() + "\nRefused: --run makes only the change of one non-unique index, or a harmless instant ALTER TABLE.")
+		w.Print(j.Report.Text() + "\nRefused: --run makes only a harmless change of a table, or that of one plain index.")
 		return walkthrough.ErrRefused
 	}
 	p := j.Plan(w.Runner.Latest(), w.Runner.Options.Session)
@@ -140,7 +141,7 @@ func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o AlterOptions) 
 		w.Print("Refused: " + w.Mask(why))
 		return walkthrough.ErrRefused
 	}
-	w.Show(&steps.Move{Name: "Instant schema change", Kind: steps.Act, Title: p.Title, Plan: p})
+	w.Show(&steps.Move{Name: "Schema change", Kind: steps.Act, Title: p.Title, Plan: p})
 	if ok, err := w.Confirm(ctx, p.Word); !ok {
 		return cmp.Or(err, errors.New("nothing was changed"))
 	}
