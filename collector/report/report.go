@@ -139,10 +139,11 @@ func Of(s *model.Snapshot) *Report {
 	return r
 }
 
-// Limit lowers or silences what was checked, and what a comparison adds to it.
+// Limit lowers or silences what was checked, and what a comparison adds to it. It settles the levels.
 func (r *Report) Limit(limits model.Limits) {
 	r.limits = limits
 	limits.ApplyAll(r.Checked.Findings)
+	r.alignLevels()
 }
 
 // Worst returns the highest level of any finding.
