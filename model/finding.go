@@ -22,7 +22,7 @@ type Finding struct {
 	// first. A rule sets only Rivals, and they quote no client or server.
 	Grade  Grade   `json:"grade,omitempty"`
 	Rivals []Rival `json:"rivals,omitempty"`
-	// SQL is a statement that fixes it, for copying; galeratop never runs it. Cost is its impact while it runs.
+	// SQL is a statement that fixes it, for copying; only ddl --run runs it. Cost is its impact while it runs.
 	SQL  string `json:"sql,omitempty"`
 	Cost string `json:"cost,omitempty"`
 	// Action names the action that fixes it, if any. It targets the node in About, or else the first of Nodes; Thread

@@ -11,6 +11,15 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
+// howToFix stands above the statements. Only ddl judges one, so the report names no way of its own.
+const howToFix = "Give a statement to galeratop ddl --run -e '...'. It runs a harmless one after you confirm, " +
+	"and says how to run any other."
+
+// hasFixes reports whether a check has printed a statement.
+func (r *Report) hasFixes() bool {
+	return slices.ContainsFunc(r.Checked.Findings, func(f model.Finding) bool { return f.SQL != "" })
+}
+
 // Group is all findings of one kind.
 type Group struct {
 	ID, Name, Why string

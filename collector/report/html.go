@@ -93,7 +93,8 @@ func (r *Report) htmlChecks() g.Node {
 	default:
 		found = h.P(g.Text("Nothing could be checked."))
 	}
-	return section("Schemas and servers", found, g.If(len(fine) > 0, h.P(dim(r.NotFoundLabel()+": "+strings.Join(fine, "; ")+"."))))
+	return section("Schemas and servers", g.If(r.hasFixes(), h.P(g.Text(howToFix))), found,
+		g.If(len(fine) > 0, h.P(dim(r.NotFoundLabel()+": "+strings.Join(fine, "; ")+"."))))
 }
 
 func htmlItems(label string, items []Item) g.Node {

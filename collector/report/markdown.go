@@ -32,6 +32,9 @@ func (r *Report) Markdown(out io.Writer) error {
 	}
 	groups, fine := r.Groups()
 	b.WriteString("\n## Schemas and servers\n")
+	if r.hasFixes() {
+		b.WriteString("\n" + howToFix + "\n")
+	}
 	for i := range groups {
 		g := &groups[i]
 		fmt.Fprintf(&b, "\n### %s (%d)\n\n%s\n\n| level | what | proof | to do | statement | cost |\n|---|---|---|---|---|---|\n", g.Name, len(g.Items), g.Why)

@@ -45,8 +45,23 @@ func Run(s *Scope) []model.Finding {
 	return check.Run(Checks, look, s.Cluster, s.Name+".")
 }
 
-// perTable applies a check to each table.
+// perTable is eachTable for a check whose statements leave the key and the engine as they are. ddl calls these
+// dangerous while Galera cannot replicate the table well, so its faults say what comes first.
 func perTable(look func(*indexedScope, *Table) []fault) func(*indexedScope) []fault {
+	return eachTable(func(s *indexedScope, t *Table) []fault {
+		found := look(s, t)
+		for i, f := range found {
+			if s.Cluster && f.SQL != "" && (!replicated(t.Engine) || !t.keyed()) {
+				const first = "First make it an InnoDB table with a primary key: until then, galeratop ddl refuses this."
+				found[i].Do = append([]string{first}, f.Do...)
+			}
+		}
+		return found
+	})
+}
+
+// eachTable applies a check to each table.
+func eachTable(look func(*indexedScope, *Table) []fault) func(*indexedScope) []fault {
 	return func(s *indexedScope) []fault {
 		out := make([]fault, 0, len(s.Tables)/8) // most have none
 		for _, t := range s.Tables {

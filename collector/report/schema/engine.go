@@ -17,10 +17,18 @@ var engineChecks = []scan{{
 		ID: "not-replicated", Name: "Tables that Galera does not replicate", Level: model.LevelWarning, ClusterOnly: true,
 		Why: "Galera replicates InnoDB only. Writes to these tables stay on one node, and are lost when that node is rebuilt.",
 	},
-	Find: perTable(notReplicated),
+	Find: eachTable(notReplicated),
 }}
 
 func replicated(engine string) bool { return strings.EqualFold(engine, "InnoDB") }
+
+// hasRows reports whether any node may have rows in the table.
+func (t *Table) hasRows() bool {
+	if len(t.Counts) > 0 {
+		return t.CountsDiffer || t.Counts[0].Rows > 0
+	}
+	return t.Rows.Or(1) > 0
+}
 
 func notReplicated(s *indexedScope, t *Table) []fault {
 	if t.Engine == "" || replicated(t.Engine) || strings.Contains(proxyEngines, " "+strings.ToLower(t.Engine)+" ") {
@@ -55,7 +63,12 @@ func notReplicated(s *indexedScope, t *Table) []fault {
 		f.Do = append(f.Do, "Create a new InnoDB table, load the merged rows, and swap the two with RENAME TABLE. Do not convert it: "+risk)
 		return []fault{f}
 	}
-	f.Do = append(f.Do, "Convert it to InnoDB. First stop the writes to it, and compare its rows between the nodes: "+risk)
+	if t.hasRows() || !t.keyed() { // ddl does not call the conversion of such a table harmless
+		f.Do = append(f.Do, "Stop its writers, and compare its rows between the nodes. Copy them into a new InnoDB table "+
+			"with a primary key, and swap the two with RENAME TABLE. Do not convert it: "+risk)
+		return []fault{f}
+	}
+	f.Do = append(f.Do, "Stop the writes to it, and convert it to InnoDB while it is empty.")
 	f.SQL, f.Cost = s.alter(t, "ENGINE=InnoDB"), s.rebuildCost(t)
 	return []fault{f}
 }

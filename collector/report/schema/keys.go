@@ -19,7 +19,7 @@ var keyChecks = []scan{
 			Why: "Every other node scans the whole table for each changed or deleted row. One large DELETE can stop all writers through flow control, " +
 				"and if rows differ between nodes, nobody can say which.",
 		},
-		Find: perTable(noPrimaryKey),
+		Find: eachTable(noPrimaryKey),
 	},
 	{
 		Kind: check.Kind{
@@ -60,6 +60,9 @@ func noPrimaryKey(s *indexedScope, t *Table) []fault {
 	}
 	return []fault{f}
 }
+
+// keyed reports whether the other nodes can find a row by an index.
+func (t *Table) keyed() bool { return t.primaryKey() != nil || t.uniqueKey() != nil }
 
 // uniqueKey returns an index that could be the primary key: unique, NOT NULL and without prefixes.
 func (t *Table) uniqueKey() *Index {

@@ -29,7 +29,8 @@ func (s *indexedScope) rebuildCost(t *Table) string {
 	case !s.Cluster:
 		return fmt.Sprintf("%s: about %s.", size, humanize.Roughly(took))
 	}
-	return fmt.Sprintf("%s. Run directly, it keeps all nodes from committing for about %s; an online schema change tool avoids that.", size, humanize.Roughly(took))
+	return fmt.Sprintf("%s. Run directly, it keeps all nodes from committing for about %s; "+
+		"galeratop ddl names the best way.", size, humanize.Roughly(took))
 }
 
 // Reporting thresholds.
@@ -64,7 +65,7 @@ func longAlters(s *indexedScope, t *Table) []fault {
 	return []fault{{
 		Object: t.Name, Title: fmt.Sprintf("An ALTER that rebuilds %s stops all writes for about %s", s.qualified(t.Name), humanize.Roughly(took)),
 		Evidence: []model.Evidence{check.Fact(s.Node, "rows", t.Rows.Text()), check.Fact(s.Node, "size", humanize.Bytes(t.bytes()))},
-		Do:       []string{"Change it with an online schema change tool, or prefer changes that the server makes in place (ALGORITHM=INSTANT)."},
+		Do:       []string{"Before you change it, ask galeratop ddl for the best way."},
 	}}
 }
 
