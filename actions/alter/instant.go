@@ -74,7 +74,7 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	p.AddRisk("galeratop cannot undo the change. Whatever it drops is lost.",
 		"All writes wait for "+r.Stall.String()+".")
 	if r.Algorithm > ddl.Instant {
-		p.AddRisk("Transactions that use the table are aborted, a CALL too. One with an older snapshot can get error 1412.")
+		p.AddRisk("Transactions that use the table are aborted, a CALL too. Older snapshots can get error 1412.")
 	}
 	obstacles := addNotes(p, slices.Concat(r.Blockers, r.Notes))
 	found := strings.Join(append([]string{"ddl says " + r.Verdict.String()}, obstacles...), "; ")

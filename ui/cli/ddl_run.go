@@ -133,7 +133,7 @@ func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o AlterOptions) 
 		return err
 	}
 	if !j.Runnable() {
-		w.Print(j.Report.Text() + "\nRefused: --run makes only a harmless change of a table, or that of one plain index.")
+		w.Print(j.Report.Text() + "\nRefused: --run makes only a harmless change of a table, or of one plain index.")
 		return walkthrough.ErrRefused
 	}
 	p := j.Plan(w.Runner.Latest(), w.Runner.Options.Session)

@@ -64,8 +64,8 @@ func notReplicated(s *indexedScope, t *Table) []fault {
 		return []fault{f}
 	}
 	if t.hasRows() || !t.keyed() { // ddl does not call the conversion of such a table harmless
-		f.Do = append(f.Do, "Stop its writers, and compare its rows between the nodes. Copy them into a new InnoDB table "+
-			"with a primary key, and swap the two with RENAME TABLE. Do not convert it: "+risk)
+		f.Do = append(f.Do, "Stop its writers, and compare its rows between the nodes. Copy them into a new "+
+			"InnoDB table with a primary key, and swap the two with RENAME TABLE. Do not convert it: "+risk)
 		return []fault{f}
 	}
 	f.Do = append(f.Do, "Stop the writes to it, and convert it to InnoDB while it is empty.")

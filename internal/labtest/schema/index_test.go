@@ -190,7 +190,8 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	expect("KEY `a`", "", false)
 	labtest.Exec(t, c.Node(1), mayAlter)
 
-	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
+	harmful := []string{"DROP PRIMARY KEY", "DROP INDEX owner", "MODIFY a TINYINT", "ADD b INT; DROP TABLE shop.t"}
+	for _, only := range harmful {
 		if err := run(cli.AlterOptions{Statement: "ALTER TABLE shop.t " + only}); err == nil ||
 			errors.Is(err, walkthrough.ErrLeft) {
 			t.Errorf("%s is not refused: %v", only, err)
