@@ -31,11 +31,12 @@ type logState struct {
 
 	took time.Duration // the last read
 
-	host     *errorlog.Host // nil if it was not reached
-	examined bool           // host was read while the node was absent, and it has been ever since
-	listed   bool           // the node, at the last tick
-	lastLine time.Time      // of its log
-	changed  time.Time      // when that was seen to move
+	log      *splitbrain.Log // nil if the last read failed
+	host     *errorlog.Host  // nil if it was not reached
+	examined bool            // host was read while the node was absent, and it has been ever since
+	listed   bool            // the node, at the last tick
+	lastLine time.Time       // of its log
+	changed  time.Time       // when that was seen to move
 }
 
 type logResult struct {
@@ -156,7 +157,7 @@ func (r *logReader) fetch(ctx context.Context, n *model.Node, got *logResult) er
 func (a *assembler) handleLog(r logResult) {
 	l := a.logs.nodes[r.id]
 	l.busy, l.traced = false, r.log.Traced()
-	l.took = time.Since(l.began)
+	l.log, l.took = r.log, time.Since(l.began)
 	l.takeHost(r.host, r.absent)
 	if l.unreadable = r.log == nil; l.unreadable && l.due.IsZero() {
 		l.due = time.Now().Add(logRetry)

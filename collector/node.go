@@ -45,6 +45,7 @@ type node struct {
 	causalPoller, profilePoller, osThreadsPoller *slowPoller
 
 	identity hostIdentity
+	retired  *retirement // nil unless it is left out of the snapshots
 
 	link        model.Link
 	since       time.Time // of link

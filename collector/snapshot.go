@@ -31,7 +31,9 @@ func (a *assembler) gatherSamples(now time.Time) *model.Snapshot {
 	s.MembersFound = !a.discovering && !a.pods.Looking
 	s.Looking = !s.MembersFound || a.pendingProbes > 0
 	for _, n := range a.nodes {
-		s.Nodes = append(s.Nodes, n.view(now))
+		if !n.isLeftOut() {
+			s.Nodes = append(s.Nodes, n.view(now))
+		}
 	}
 	s.ArbitratorHosts = a.arbitratorHosts(s.Nodes)
 	blameTunnel(s, a.c.options.Tunnel.Broken())
@@ -74,6 +76,7 @@ func (a *assembler) followUp(s *model.Snapshot) {
 	}
 	a.logs.update(s)
 	a.sources.Finish(s)
+	a.fillRetired(s)
 	s.NotSeen = append(a.failures.unseen(s.At), s.NotSeen...)
 	a.c.options.Apart.Observe(s)
 }

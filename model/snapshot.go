@@ -25,6 +25,10 @@ type Snapshot struct {
 	Arbitrators int           `json:"arbitrators"` // garbd members of all components
 	// ArbitratorHosts are the entries of wsrep_cluster_address that are known to be for garbd, running or not.
 	ArbitratorHosts []string `json:"arbitrator_hosts,omitempty"`
+	// Retired are the former members that nothing waits for. Some are still among Nodes. It is not recorded.
+	Retired []Retired `json:"-"`
+	// RetiredHosts are the entries of wsrep_cluster_address that stand for retired nodes. It is not recorded.
+	RetiredHosts []string `json:"-"`
 	// PeerLinks has an entry for each pair of members. It is empty if no host tells: all links are unknown then.
 	PeerLinks []PeerLink `json:"peer_links,omitempty"`
 	// LinksPending is true for the second or so that a host needs to show its links, at first and after a view change.

@@ -40,12 +40,14 @@ type crash struct {
 	loggedView      *splitbrain.View // the newest in any error log, or nil
 	arbitratorHosts []string
 	garbds          map[string][]host.Arbitrator
+	retiredHosts    []string // see model.Snapshot
 }
 
 func newCrash(w *world) *crash {
 	return &crash{
 		members: w.members, planner: w, reach: w.reach, open: w.open, loggedView: splitbrain.LatestView(w.Logs),
 		arbitratorHosts: w.ArbitratorHosts, garbds: w.garbds,
+		retiredHosts: w.RetiredHosts,
 	}
 }
 

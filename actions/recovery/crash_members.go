@@ -177,7 +177,7 @@ func (cr *crash) strangers(arbitrators []string) []unknownMember {
 	var out []unknownMember
 	add := func(address, by, in string) {
 		bare := hostport.Host(address)
-		if bare == "" || slices.Contains(arbitrators, bare) {
+		if bare == "" || slices.Contains(arbitrators, bare) || slices.Contains(cr.retiredHosts, bare) {
 			return
 		}
 		if !slices.ContainsFunc(cr.members, func(n *node) bool { return n.hasHost(bare) }) &&

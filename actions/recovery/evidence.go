@@ -159,6 +159,9 @@ func newWorld(e *Evidence) *world {
 	w.Snapshot = w.Members()
 	w.primaries = w.Primaries()
 	for _, n := range actions.WithManagers(w.Nodes, w.freshReading) {
+		if slices.ContainsFunc(w.Retired, func(r model.Retired) bool { return r.Node == n.ID }) {
+			continue
+		}
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
 			w.members = append(w.members, w.classify(n))
 		}

@@ -270,3 +270,11 @@ func hindered(w *world) *steps.Move {
 	}
 	return refuse("own-failure", "The positions were not recovered", w.hindrance, nil, fixAndRetry)
 }
+
+// retiredRows names the former members that the recovery leaves alone.
+func (w *world) retiredRows() (rows []model.Evidence) {
+	for _, r := range w.Retired {
+		rows = append(rows, row(r.Name, "left out", r.Why()))
+	}
+	return rows
+}

@@ -78,7 +78,7 @@ func Next(e *Evidence) *steps.Move {
 	view := outlook{w.members, len(w.primaries)}
 	m.Situation, m.Name, m.Turns = situation.ID, cmp.Or(m.Name, situation.Name), view.turns(m)
 	m.Then, m.Routine = view.ahead(m), append(m.Routine, w.routineRows()...)
-	m.Found = slices.Concat(w.foreignStarts(), m.Found, w.voteRows(m))
+	m.Found = slices.Concat(w.foreignStarts(), m.Found, w.voteRows(m), w.retiredRows())
 	w.announceNote(m)
 	w.locateEmptyAddress(m)
 	w.nameDecider(m)

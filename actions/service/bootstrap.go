@@ -187,7 +187,9 @@ func allMembersKnown(c *hostCase) actions.Check {
 			return missing(fmt.Sprintf("gvwstate.dat of %s lists %d members, but only %s here", n.Name, len(v.Members), humanize.Number(len(c.Nodes), "node is", "nodes are")))
 		}
 		listed := hostport.ParseGroup(r.State.Options.Value.Values["wsrep_cluster_address"]).Entries
-		all := slices.DeleteFunc(listed, func(entry string) bool { return entry == "" })
+		all := slices.DeleteFunc(listed, func(entry string) bool {
+			return entry == "" || slices.Contains(c.RetiredHosts, hostport.Host(entry))
+		})
 		if list := strings.Join(all, ","); len(all) > len(c.Nodes) {
 			return missing(fmt.Sprintf("wsrep_cluster_address in the option files of %s names %s, but only %s here: %s", n.Name,
 				humanize.Number(len(all), "address", "addresses"), humanize.Number(len(c.Nodes), "node is", "nodes are"), model.Printable(list, 200)))

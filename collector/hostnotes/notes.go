@@ -4,6 +4,7 @@ package hostnotes
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,7 +26,18 @@ type Note struct {
 	Lost *model.LostWrites `json:"lost_writes,omitempty"`
 	// Journal has a procedure and its newest run, as in the journal of the state directory.
 	Journal json.RawMessage `json:"journal,omitempty"`
+	Retired *Retired        `json:"retired,omitempty"`
 }
+
+// Retired is a person's decision that a node has left for good. It holds until the node is a member again.
+type Retired struct {
+	Name      string   `json:"name"`      // wsrep_node_name
+	Addresses []string `json:"addresses"` // host:port for clients
+	Hosts     []string `json:"hosts"`     // all names of its host, also as wsrep_cluster_address spells them
+}
+
+// Is reports whether the note is about a node. A name does not count, since a new node may have taken it.
+func (r *Retired) Is(n *model.Node) bool { return slices.ContainsFunc(r.Addresses, n.HasAddress) }
 
 // GivenUp is a person's decision that some nodes may rejoin by SST only. It replaces any earlier one.
 type GivenUp struct {

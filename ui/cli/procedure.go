@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -65,6 +66,11 @@ func startWalkthrough(
 	err = requireGalera(s.first)
 	if err == nil && settle {
 		s.first = s.Settle(ctx, s.first)
+		err = ctx.Err()
+	}
+	isSilent := func(n *model.Node) bool { return !n.Up() }
+	if err == nil && !settle && slices.ContainsFunc(s.first.Nodes, isSilent) { // the hosts may show that it is retired
+		s.first = s.Discover(ctx, s.first)
 		err = ctx.Err()
 	}
 	if err != nil {
