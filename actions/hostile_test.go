@@ -37,7 +37,8 @@ var (
 	choosesFrom  = regexp.MustCompile(`(?:MASTER_HOST|wsrep_sst_donor) = '(\w+)`)
 	alters       = regexp.MustCompile(`ALTER (TABLE|USER)`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
-	harmless = regexp.MustCompile(`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
+	harmless = regexp.MustCompile(`^no load balancer has to be told$|^append to galeratop.notes |` +
+		`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
 		`^read its gcache|mysql_query_rules|` +
 		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )

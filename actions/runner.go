@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
@@ -30,7 +31,9 @@ type Options struct {
 	Audit *Audit
 	// Apart is the shared record of diverged data. If nil, the runner uses the snapshots and its own decisions.
 	Apart *splitbrain.Store
-	Clock func() time.Time // nil: time.Now
+	// Roster has the members that this machine remembers. The zero value stores nothing.
+	Roster roster.File
+	Clock  func() time.Time // nil: time.Now
 	// VerifyTimeout is how long to wait for an effect before a step ends as NotYet. The default is 10 s.
 	VerifyTimeout time.Duration
 }

@@ -36,6 +36,9 @@ var holdRow = &hostRow{
 // holds reports whether the plan places a hold, where it can.
 func (c *hostCase) holds() bool {
 	row := c.subject.row
+	if row.id == retireID {
+		return true
+	}
 	if row.endsServer() {
 		return c.subject.order.Hold || c.lost(c.node.ID) || HasDiverged(c.Snapshot, c.node.ID)
 	}

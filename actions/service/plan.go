@@ -177,6 +177,11 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 	for _, check := range c.subject.row.checksBefore(from) {
 		p.Add(check(c))
 	}
+	if from == 0 && c.subject.row.drains {
+		for _, check := range c.drainShift().Checks() {
+			p.Add(check)
+		}
+	}
 	if from == 0 && c.subject.row.starts() {
 		c.addLastStart(p)
 	}

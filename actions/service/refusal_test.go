@@ -196,6 +196,8 @@ var hostRefusals = []struct {
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(1).Leftovers.Value = []string{"sst_in_progress"} }, "sst-unfinished"},
 	{bootstrapAnew, down, "primary-exists: db2 db3"},
 	{bootstrapAnew, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = 1009 }, "behind: db1 1007 db2 1009"},
+	{retireID, func(m *machines) { m.stop(2, 990); m.stop(3, 990) }, "last-member"},
+	{retireID, func(m *machines) { m.stop(1, 1003) }, "own-writes"},
 	{"dance", func(*machines) {}, "unknown-action: dance"},
 }
 

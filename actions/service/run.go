@@ -31,6 +31,7 @@ type hostWork struct {
 	ran   []string // the command lines started
 	// started is set once the task has started the server, which is then meant to join.
 	started bool
+	result  string // of a task that verifies itself
 }
 
 // report shows a line of output and keeps it.
@@ -141,7 +142,14 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	}
 	subject.begin(r.Runner.Options.Clock())
 	r.Runner.TrackReadings(subject.order.Node, subject)
-	out := w.outcome(w.runTask(ctx, &row.tasks[step]))
+	err = w.runTask(ctx, &row.tasks[step])
+	out := w.outcome(err)
+	if row.tasks[step].verify == nil {
+		out.Stage, out.Text = actions.Done, w.result
+		if err != nil {
+			out.Stage, out.Text = actions.Wrong, err.Error()
+		}
+	}
 	if out.Stage == actions.Wrong && row.tasks[step].starts && row.id != Restart {
 		r.Runner.RecordRefusal(c.node, c.attemptName(), c.reading(), out.Text)
 	}

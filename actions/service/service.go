@@ -40,6 +40,7 @@ type hostRow struct {
 	concurrent bool // see actions.Action
 	replaces   bool // an SST replaces the node's data
 	copies     bool // the first task keeps a copy of that
+	drains     bool // the first task takes the node out at the load balancers
 	recovers   bool // the first task recovers the position for a start
 }
 
@@ -51,7 +52,7 @@ type task struct {
 	// checks run before this task. The first task uses the row's instead.
 	checks []hostCheck
 	run    func(ctx context.Context, w *hostWork) error
-	// verify looks for the effect in the newest data.
+	// verify looks for the effect in the newest data. It is nil if run has seen that itself, and sets the result.
 	verify  func(*hostCase) (actions.Stage, string)
 	timeout time.Duration // for verify; the runner's if 0
 	// cancellable marks a long task that cancelling interrupts.

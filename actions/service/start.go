@@ -54,7 +54,7 @@ var serviceRows = []*hostRow{
 			"without this one.",
 		undo: undoStop,
 	},
-	killRow, holdRow,
+	killRow, holdRow, retireRow,
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,

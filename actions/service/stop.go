@@ -53,4 +53,4 @@ func stop(ctx context.Context, w *hostWork) error {
 
 const codeServerAnswers = "server-answers"
 
-func (row *hostRow) endsServer() bool { return row.id == Stop || row.id == Kill }
+func (row *hostRow) endsServer() bool { return row.id == Stop || row.id == Kill || row.id == retireID }

@@ -166,6 +166,7 @@ func (s *session) runner(audit *actions.Audit) *actions.Runner {
 	r := actions.NewRunner(actions.Options{
 		Session: actions.Session{Cluster: clusterName(t, s.first), Production: t.Production, ReadOnly: t.ReadOnly},
 		Driver:  s.options.Driver, Hosts: s.hosts, Balancers: s.balancers(), Audit: audit, Apart: s.options.Apart,
+		Roster: s.options.Roster,
 	})
 	r.Observe(s.first)
 	return r

@@ -1,6 +1,8 @@
 package console
 
 import (
+	"strings"
+
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -82,7 +84,11 @@ func (p *Page) Words(st draw.Style, text string) *Page {
 
 // Say adds a sentence.
 func (p *Page) Say(st draw.Style, text string) *Page {
-	return p.Put(p.e.Indent(1, p.sentence(st, text, p.Width-2)))
+	// A line break sets off what is to be copied. The text is redacted as a whole, since a quote may span lines.
+	for line := range strings.SplitSeq(p.redact(text), "\n") {
+		p.Put(p.e.Indent(1, p.e.Sentence(st, line, p.e.Spans(line), min(p.Width-2, maxProseWidth))))
+	}
+	return p
 }
 
 // Item adds a sentence that hangs to the right of a label, which is as wide as its line.
