@@ -171,6 +171,8 @@ func TestHelpPutsTheBestSectionFirst(t *testing.T) {
 		"how do I kill a query":         "console#find-explain-and-kill-a-query",
 		"add an index without downtime": "change#add-an-index-without-stopping-writes",
 		"restoring backups on db7":      "recover#restore-the-cluster-from-a-backup",
+		"add a node":                    "change#add-a-node",
+		"retire a node":                 "change#retire-a-node",
 		"gcache.size":                   "change#how-large-must-the-gcache-be",
 	} {
 		got := helpOn(t, words)
