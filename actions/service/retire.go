@@ -28,7 +28,7 @@ const retireID = "retire"
 
 var retireRow = &hostRow{
 	id: retireID, name: "Retire", title: "Retire {node}: take it out of the cluster for good",
-	about: "drains, stops and holds it, and tells colleagues not to expect it", level: actions.LevelNode,
+	about: "takes it out for good, and tells colleagues not to expect it", level: actions.LevelNode,
 	does: effect.Stops, checks: []hostCheck{membersRemain, noOwnWrites}, allHosts: true, drains: true,
 	tasks: []task{
 		{lines: drainLines, run: drain},

@@ -54,7 +54,7 @@ var serviceRows = []*hostRow{
 			"without this one.",
 		undo: undoStop,
 	},
-	killRow, holdRow, retireRow,
+	killRow, holdRow,
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
@@ -86,6 +86,7 @@ var serviceRows = []*hostRow{
 		},
 		verify: "The installed version is read again.",
 	},
+	retireRow,
 }
 
 func announcesSST(c *hostCase) bool { return c.subject.announcedSST }
