@@ -123,7 +123,7 @@ func describeRemaining(q *model.Quorum) string {
 	}
 	text := fmt.Sprintf("%d members are left. %s", len(q.Votes), actions.LeavingQuorum(q))
 	if q.EvenSplit {
-		text += " Their votes can split evenly, and then neither half is Primary: add a node or an arbitrator."
+		text += " An even split stops both halves."
 	}
 	return text
 }
@@ -170,7 +170,7 @@ func (c *hostCase) addressAdvice(format string) (lines []string) {
 	if lines == nil {
 		return []string{"No other node has " + c.node.Name + " in its wsrep_cluster_address."}
 	}
-	return append(lines, "The other nodes need no restart.")
+	return lines
 }
 
 func announceLines(c *hostCase) ([]string, error) {
@@ -204,7 +204,7 @@ func announceRetirement(ctx context.Context, w *hostWork) error {
 	w.result = w.node.Name + " is retired."
 	// Not by note, which would mask a list with ports like the password in a URL.
 	advice := w.addressAdvice("Put this into the option files of %s:\n%s")
-	w.run.Note = strings.TrimSpace(w.run.Note + " " + strings.Join(advice, "\n"))
+	w.run.Note = strings.TrimSpace(w.run.Note + " " + strings.Join(advice, "\n") + "\nThey need no restart.")
 	return nil
 }
 
