@@ -88,6 +88,7 @@ var serviceRows = []*hostRow{
 		},
 		verify: "The installed version is read again.",
 	},
+	retireRow,
 }
 
 func announcesSST(c *hostCase) bool { return c.subject.announcedSST }
