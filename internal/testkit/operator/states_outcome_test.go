@@ -100,7 +100,7 @@ const (
 	guessed        fault = "other data is kept without a question"
 	needlessChoice fault = "asked for a side, although nothing has gone wrong"
 
-	// The limits that docs/reference/recovery.md lists.
+	// The limits that docs/recover.md lists.
 	mergedUnseen fault = "limit: without logs, sides that have merged are only called unproven"
 	keptAsCopy   fault = "limit: without logs, the files look like those of one cluster, and a copy is kept"
 )
