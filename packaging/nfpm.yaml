@@ -22,6 +22,7 @@ contents:
   - { src: "${FILES}/*.md", dst: /usr/share/doc/galeratop/, expand: true }
   - { src: "${FILES}/docs", dst: /usr/share/doc/galeratop/docs, type: tree, expand: true }
   - { src: "${FILES}/LICENSE", dst: /usr/share/doc/galeratop/copyright, expand: true }
+  - { src: "${FILES}/THIRD-PARTY-NOTICES", dst: /usr/share/doc/galeratop/THIRD-PARTY-NOTICES, expand: true }
   - { src: "${FILES}/config.toml", dst: /usr/share/doc/galeratop/examples/config.toml, expand: true }
   - { dst: /etc/galeratop, type: dir, file_info: { mode: 0755 } }
   # The configuration of the services may hold passwords.
