@@ -3,7 +3,9 @@ package docs
 import (
 	"encoding/json"
 	"flag"
+	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +64,30 @@ func TestReferenceOfJSONFields(t *testing.T) {
 		if !strings.Contains(audit, "`"+name+"`") && !strings.Contains(audit, "`"+name+".") {
 			t.Errorf("audit.md does not describe the field %s", name)
 		}
+	}
+}
+
+// The ids of doctor are in no list, so they are read from its source.
+func TestTheManualHasEachIDOfDoctor(t *testing.T) {
+	id := regexp.MustCompile(`(?:\b(?:ID|id): +|resources\.\w+: +\{\s*)"([a-z-]+)"`)
+	files, err := filepath.Glob("../collector/doctor/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed, found := section(t, "reference/checks.md", "## doctor"), 0
+	for _, file := range files {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		for _, m := range id.FindAllStringSubmatch(read(t, file), -1) {
+			found++
+			if !strings.Contains(listed, docpage.Code(m[1])) {
+				t.Errorf("checks.md lacks the id %s of %s", m[1], file)
+			}
+		}
+	}
+	if found < 30 {
+		t.Errorf("only %d ids were recognised", found)
 	}
 }
 

@@ -41,7 +41,7 @@ func (r *Report) Compare(with *Report) {
 	r.Since = &Change{At: with.At, Growth: growth(was, is), Trends: trends(with.Checked.Queries, r.Checked.Queries)}
 	if len(r.Checked.Free) == 0 {
 		r.Checked.Gaps = append(r.Checked.Gaps, Gap{
-			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{changeKinds[0].ID},
+			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{ChangeKinds[0].ID},
 		})
 	}
 	r.Checked.Findings = append(r.Checked.Findings, r.forecastDisks(with.At, total(is)-total(was))...)
@@ -84,7 +84,7 @@ func schemaOf(name string) string {
 
 // rechecked reports whether this report covers an earlier finding. It may have read fewer schemas, or been cancelled.
 func (r *Report) rechecked(f *model.Finding, earlier *Report) bool {
-	if f.Rule == changeKinds[0].ID {
+	if f.Rule == ChangeKinds[0].ID {
 		common, _ := commonSchemas(earlier.Checked.Sizes, r.Checked.Sizes)
 		return r.At.Sub(earlier.At) >= minForecastSpan && len(common) == len(earlier.Checked.Sizes) &&
 			slices.ContainsFunc(r.Checked.Free, func(free Free) bool { return free.Node == f.About })
@@ -113,8 +113,8 @@ func commonSchemas(before, now []Size) (was, is []Size) {
 	return slices.DeleteFunc(slices.Clone(before), other), slices.DeleteFunc(slices.Clone(now), other)
 }
 
-// changeKinds are the findings that need two reports.
-var changeKinds = []check.Kind{{
+// ChangeKinds are the findings that need two reports.
+var ChangeKinds = []check.Kind{{
 	ID: "disk-fills", Name: "Disks that will fill up", Level: model.LevelWarning,
 	Why: "A server without free space hangs or stops, and a hung one stops the whole cluster.",
 }}
@@ -131,7 +131,7 @@ func (r *Report) forecastDisks(since time.Time, grown int64) []model.Finding {
 		return nil
 	}
 	var out []model.Finding
-	k := &changeKinds[0]
+	k := &ChangeKinds[0]
 	for _, f := range r.Checked.Free {
 		left := float64(f.Bytes) / float64(grown) * float64(span) // may overflow a Duration
 		if left > float64(diskForecastHorizon) {

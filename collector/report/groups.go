@@ -27,7 +27,7 @@ type Item struct {
 	Weight float64
 }
 
-var kinds = slices.Concat(check.Kinds(schema.Checks), check.Kinds(servers.Checks), check.Kinds(servers.QueryChecks), changeKinds)
+var kinds = slices.Concat(check.Kinds(schema.Checks), check.Kinds(servers.Checks), check.Kinds(servers.QueryChecks), ChangeKinds)
 
 // heading returns the title, with the reason if the finding is lowered.
 func (i *Item) heading() string {
@@ -56,7 +56,7 @@ func NameOf(id string) string {
 
 // ran reports whether a check had all the data it needs.
 func (r *Report) ran(id string) bool {
-	if id == changeKinds[0].ID && (r.Since == nil || len(r.Checked.Free) == 0) || r.Checked.Schemas == 0 {
+	if id == ChangeKinds[0].ID && (r.Since == nil || len(r.Checked.Free) == 0) || r.Checked.Schemas == 0 {
 		return false
 	}
 	return !slices.ContainsFunc(r.Checked.Gaps, func(g Gap) bool { return slices.Contains(g.Checks, id) })

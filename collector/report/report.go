@@ -173,14 +173,17 @@ func Read(in io.Reader) (*Report, error) {
 	return &r, nil
 }
 
+// Document is a report as JSON has it.
+type Document struct {
+	*Report
+	First []Priority `json:"first"` // what to do first
+}
+
 // JSON writes the report for programs, and for later comparison.
 func (r *Report) JSON(out io.Writer) error {
 	e := json.NewEncoder(out)
 	e.SetIndent("", " ")
-	return e.Encode(struct {
-		*Report
-		First []Priority `json:"first"`
-	}{r, r.First()})
+	return e.Encode(Document{r, r.First()})
 }
 
 // Summary returns the report in one line.

@@ -65,13 +65,16 @@ func checkAll(
 	return exitWith(rows[0].Status)
 }
 
+// fleetJSON is the result of check --all.
+type fleetJSON struct {
+	Level    fleet.Status `json:"level"` // the worst of all clusters
+	Clusters []fleet.Row  `json:"clusters"`
+}
+
 func writeRows(out io.Writer, rows []fleet.Row, format string) error {
 	worst := rows[0]
 	if format == "json" {
-		return json.NewEncoder(out).Encode(struct {
-			Level    fleet.Status `json:"level"`
-			Clusters []fleet.Row  `json:"clusters"`
-		}{worst.Status, rows})
+		return json.NewEncoder(out).Encode(fleetJSON{worst.Status, rows})
 	}
 	var lines strings.Builder
 	counts := map[fleet.Status]int{}

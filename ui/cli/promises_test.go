@@ -10,20 +10,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/collector/report/check"
 	"github.com/galeratop/galeratop/collector/report/schema"
 	"github.com/galeratop/galeratop/collector/report/servers"
-	"github.com/galeratop/galeratop/collector/timeline"
-	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/testkit/promise"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
-	"github.com/galeratop/galeratop/ui/cli/walkthrough"
-	"github.com/galeratop/galeratop/ui/pager"
 )
 
 const promisesDir = "../../testdata/promises/"
@@ -69,18 +64,19 @@ func TestPromisedCommandsAndFlags(t *testing.T) {
 }
 
 func TestPromisedJSONFields(t *testing.T) {
-	promise.Keep(t, promisesDir+"json.txt", slices.Concat(
-		promise.Fields[model.Snapshot]("snapshot", "json"),
-		promise.Fields[model.Event]("event", "json"),
-		promise.Fields[verdictChange]("watch", "json"),
-		promise.Fields[pager.Event]("on_finding", "json"),
-		promise.Fields[report.Report]("report", "json"),
-		promise.Fields[verify.Result]("verify", "json"),
-		promise.Fields[preflight.Verdict]("preflight", "json"),
-		promise.Fields[walkthrough.MoveJSON]("move", "json"),
-		promise.Fields[actions.AuditLine]("audit", "json"),
-		promise.Fields[timeline.Account]("logs", "json"),
-	))
+	today := promise.Fields[model.Snapshot]("snapshot", "json")
+	for _, d := range documents {
+		today = append(today, d.fields...)
+	}
+	promise.Keep(t, promisesDir+"json.txt", today)
+}
+
+func reportIDs() []string {
+	ids := slices.Concat(check.IDs(schema.Checks), check.IDs(servers.Checks), check.IDs(servers.QueryChecks))
+	for _, k := range report.ChangeKinds {
+		ids = append(ids, k.ID)
+	}
+	return ids
 }
 
 func TestPromisedIDs(t *testing.T) {
@@ -88,7 +84,7 @@ func TestPromisedIDs(t *testing.T) {
 	for _, r := range diagnosis.Rules() {
 		today = append(today, "rule "+r.ID)
 	}
-	for _, id := range slices.Concat(check.IDs(schema.Checks), check.IDs(servers.Checks), check.IDs(servers.QueryChecks)) {
+	for _, id := range reportIDs() {
 		today = append(today, "report "+id)
 	}
 	for _, s := range recovery.Situations {

@@ -6,6 +6,8 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
+	"net/url"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -20,45 +22,113 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const schemaPath = "../../docs/snapshot.schema.json"
+const (
+	modulePath = "github.com/galeratop/galeratop/"
+	schemaPath = "../../docs/snapshot.schema.json"
+)
 
-// snapshotSchema generates the JSON schema from the types and comments of package model.
-func snapshotSchema(t *testing.T) *jsonschema.Schema {
+// schemaOf generates a JSON schema from a type and its comments. The types in known are not spelled out.
+func schemaOf(t *testing.T, root reflect.Type, title string, known typeSchemas) *jsonschema.Schema {
 	t.Helper()
-	numbers := func(names ...fmt.Stringer) *jsonschema.Schema {
-		words := make([]string, len(names))
-		for i, name := range names {
-			words[i] = fmt.Sprintf("%d %v", name, name)
-		}
-		return &jsonschema.Schema{Type: "integer", Description: strings.Join(words, ", ")}
-	}
-	s, err := jsonschema.For[model.Snapshot](&jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{
-		reflect.TypeFor[model.Num]():   {Types: []string{"null", "integer"}},
-		reflect.TypeFor[model.Real]():  {Types: []string{"null", "number"}},
-		reflect.TypeFor[model.Flag]():  {Types: []string{"null", "boolean"}},
+	types := typeSchemas{
+		reflect.TypeFor[model.Num]():  {Types: []string{"null", "integer"}},
+		reflect.TypeFor[model.Real](): {Types: []string{"null", "number"}},
+		reflect.TypeFor[model.Flag](): {Types: []string{"null", "boolean"}},
+
 		reflect.TypeFor[model.Level](): numbers(model.LevelOK, model.LevelNotice, model.LevelWarning, model.LevelCritical),
 
 		reflect.TypeFor[map[uint64]int64](): {Type: "object", AdditionalProperties: &jsonschema.Schema{Type: "integer"}},
-	}})
+	}
+	maps.Copy(types, known)
+	s, err := jsonschema.ForType(root, &jsonschema.ForOptions{TypeSchemas: types})
 	if err != nil {
 		t.Fatal(err)
 	}
-	commentsOf(t, "../../model").describe(s, reflect.TypeFor[model.Snapshot]())
-	s.Schema, s.Title = "https://json-schema.org/draft/2020-12/schema", "A snapshot of galeratop"
+	comments{}.describe(t, s, root)
+	s.Schema, s.Title = "https://json-schema.org/draft/2020-12/schema", title
 	return s
 }
 
-// comments maps Type.Field to its comment, and a string type to its constants.
-type comments map[string]string
+type typeSchemas = map[reflect.Type]*jsonschema.Schema
 
-func commentsOf(t *testing.T, dir string) comments {
+func numbers(names ...fmt.Stringer) *jsonschema.Schema {
+	words := make([]string, len(names))
+	for i, name := range names {
+		words[i] = fmt.Sprintf("%d %v", name, name)
+	}
+	return &jsonschema.Schema{Type: "integer", Description: strings.Join(words, ", ")}
+}
+
+// keepSchema fails the test unless the file has the schema. With -update, it writes the file.
+func keepSchema(t *testing.T, path string, s *jsonschema.Schema) {
 	t.Helper()
-	out := comments{}
+	want, err := json.MarshalIndent(s, "", " ")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want = append(want, '\n')
+	if *program.Update {
+		if err := os.WriteFile(path, want, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text, err := os.ReadFile(path)
+	if err != nil || string(text) != string(want) {
+		t.Fatalf("%s is not that of the code (%v): go test ./ui/cli -run Schema -update", path, err)
+	}
+}
+
+func loadSchema(t *testing.T, path string) *jsonschema.Resolved {
+	t.Helper()
+	load := func(address *url.URL) (*jsonschema.Schema, error) {
+		text, err := os.ReadFile(address.Path)
+		if err != nil {
+			return nil, err
+		}
+		var s jsonschema.Schema
+		err = json.Unmarshal(text, &s)
+		return &s, err
+	}
+	path, err := filepath.Abs(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	address := &url.URL{Scheme: "file", Path: path}
+	s, err := load(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	schema, err := s.Resolve(&jsonschema.ResolveOptions{BaseURI: address.String(), Loader: load})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return schema
+}
+
+// comments has the result of commentsOf for each package that has been read.
+type comments map[string]map[string]string
+
+func (c comments) of(t *testing.T, owner reflect.Type, name string) string {
+	t.Helper()
+	dir, ours := strings.CutPrefix(owner.PkgPath(), modulePath)
+	if ours && c[dir] == nil {
+		c[dir] = commentsOf(t, "../../"+dir)
+	}
+	return c[dir][name]
+}
+
+// commentsOf maps Type.Field to its comment, and a string type to its constants.
+func commentsOf(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	out := map[string]string{}
 	paths, err := filepath.Glob(dir + "/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, path := range paths {
+		if strings.HasSuffix(path, "_test.go") {
+			continue
+		}
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
@@ -87,31 +157,37 @@ func commentsOf(t *testing.T, dir string) comments {
 }
 
 // describe adds the comments to a schema, and allows unknown properties for forward compatibility.
-func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
+func (c comments) describe(t *testing.T, s *jsonschema.Schema, of reflect.Type) {
+	t.Helper()
+	for of.Kind() == reflect.Pointer {
+		of = of.Elem()
 	}
 	switch {
-	case t.Kind() == reflect.Slice && s.Items != nil:
-		c.describe(s.Items, t.Elem())
-	case t.Kind() == reflect.Map:
-		c.describe(s.AdditionalProperties, t.Elem())
-	case t.Kind() == reflect.String && c[t.Name()] != "":
-		s.Description = strings.TrimPrefix(c[t.Name()], ", ")
-	case t.Kind() == reflect.Struct && s.Properties != nil:
+	case s.Ref != "":
+		s.Types = nil // the library allows only null for a pointer to a reference
+	case s.Items != nil:
+		c.describe(t, s.Items, of.Elem())
+	case of.Kind() == reflect.Map:
+		c.describe(t, s.AdditionalProperties, of.Elem())
+	case of.Kind() == reflect.String:
+		s.Description = strings.TrimPrefix(c.of(t, of, of.Name()), ", ")
+	case of.Kind() == reflect.Struct && s.Properties != nil:
 		s.AdditionalProperties = nil
-		for _, f := range reflect.VisibleFields(t) {
+		for _, f := range reflect.VisibleFields(of) {
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 			property := s.Properties[name]
 			if property == nil {
 				continue
 			}
-			c.describe(property, f.Type)
-			owner := t
+			c.describe(t, property, f.Type)
+			owner := of
 			if len(f.Index) > 1 {
-				owner = t.FieldByIndex(f.Index[:len(f.Index)-1]).Type
+				owner = of.FieldByIndex(f.Index[:len(f.Index)-1]).Type
 			}
-			if text := c[owner.Name()+"."+f.Name]; text != "" {
+			if owner.Kind() == reflect.Pointer {
+				owner = owner.Elem()
+			}
+			if text := c.of(t, owner, owner.Name()+"."+f.Name); text != "" {
 				property.Description = strings.TrimSuffix(text+": "+property.Description, ": ")
 			}
 		}
@@ -121,28 +197,8 @@ func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
-		if err != nil {
-			t.Fatal(err)
-		}
-		want = append(want, '\n')
-		if *program.Update {
-			if err := os.WriteFile(schemaPath, want, 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		text, err := os.ReadFile(schemaPath)
-		if err != nil || string(text) != string(want) {
-			t.Fatalf("%s is not that of the model (%v): go test ./ui/cli -run Schema -update", schemaPath, err)
-		}
-		var s jsonschema.Schema
-		if err := json.Unmarshal(text, &s); err != nil {
-			t.Fatal(err)
-		}
-		schema, err := s.Resolve(nil)
-		if err != nil {
-			t.Fatal(err)
-		}
+		keepSchema(t, schemaPath, schemaOf(t, reflect.TypeFor[model.Snapshot](), "A snapshot of galeratop", nil))
+		schema := loadSchema(t, schemaPath)
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
 		got := runWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(),
 			"--password="+sim.Password(), sim.Addresses()[0])

@@ -4,12 +4,13 @@ package docpage
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
 
 // Command rewrites all generated parts.
-const Command = "go test ./docs ./actions ./ui/cli ./ui ./ui/serve/exporter -run Reference -update"
+const Command = "go test ./docs ./actions ./ui/cli ./ui/config ./ui ./ui/serve/exporter -run Reference -update"
 
 // Keep fails the test unless the named part of the page is text. With update, it writes the part instead.
 func Keep(t testing.TB, path, name, text string, update bool) {
@@ -62,6 +63,11 @@ func Row(cells ...string) string {
 
 // Code sets text as code.
 func Code(text string) string { return "`" + text + "`" }
+
+// Names returns a sorted list of names, each set as code.
+func Names(names []string) string {
+	return Code(strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), "`, `"))
+}
 
 // Plain escapes what Markdown would take for markup in a sentence.
 func Plain(text string) string { return plain.Replace(text) }
