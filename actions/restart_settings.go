@@ -45,7 +45,7 @@ func ForecastSettings(nodes []*model.Node, readings []*inventory.Reading) *Setti
 	return f
 }
 
-// Risks has the values that are lost, each with the step that keeps it.
+// Risks has the values that are lost, with the step that keeps them, and those in the files that have no effect.
 func (f *SettingsForecast) Risks() (risks []string) {
 	same := f.Changes.grouped()
 	for _, c := range same.Keys {
@@ -59,13 +59,17 @@ func (f *SettingsForecast) Risks() (risks []string) {
 		}
 		risks = append(risks, text)
 	}
+	for _, option := range f.ineffective.Keys {
+		risks = append(risks, option+" in the option files of "+humanize.And(f.ineffective.Of[option])+
+			" has no effect. Galera gets only the last wsrep_provider_options.")
+	}
 	if len(f.unknown) > 0 {
 		risks = append(risks, "It is not known which settings the restart changes on "+humanize.And(f.unknown)+".")
 	}
 	return risks
 }
 
-// Effects has the values that wait in the option files, and those there that will not take effect.
+// Effects has the values that wait in the option files.
 func (f *SettingsForecast) Effects() (effects []string) {
 	same := f.Changes.grouped()
 	for _, c := range same.Keys {
@@ -73,10 +77,6 @@ func (f *SettingsForecast) Effects() (effects []string) {
 			effects = append(effects, c.Name+" changes from "+settingText(c.Name, c.Now)+" to "+nextText(c)+" on "+
 				humanize.And(same.Of[c])+", by the option files.")
 		}
-	}
-	for _, option := range f.ineffective.Keys {
-		effects = append(effects, option+" in the option files of "+humanize.And(f.ineffective.Of[option])+
-			" has no effect. Galera gets only the last wsrep_provider_options.")
 	}
 	return effects
 }

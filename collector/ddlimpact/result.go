@@ -132,8 +132,9 @@ type Result struct {
 func (r *Result) Runnable() bool { return r.Verdict == Harmless && r.definesTables() }
 
 // definesTables reports whether the effect of the statement shows in the definitions of tables, where it is read back.
+// A DROP is harmless for the cluster, but galeratop keeps no copy of its rows.
 func (r *Result) definesTables() bool {
-	kinds := []ddl.Kind{ddl.AlterTable, ddl.CreateTable, ddl.DropTable, ddl.RenameTable}
+	kinds := []ddl.Kind{ddl.AlterTable, ddl.CreateTable, ddl.RenameTable}
 	return slices.Contains(kinds, r.Kind) && !r.inSession
 }
 

@@ -49,7 +49,7 @@ func (r *Result) adviseRun() {
 	switch {
 	case r.Way != AsItIs && r.Way != QuietTime:
 	case !r.definesTables():
-		r.Advice += ". Use your own client: --run only creates, alters, renames and drops tables"
+		r.Advice += ". Use your own client: --run only creates, alters and renames tables"
 	case r.Way == AsItIs:
 		r.Advice += ". To run it, add --run"
 	default:

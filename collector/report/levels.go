@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -26,7 +25,7 @@ func (r *Report) alignLevels() {
 				r.limits.Apply(other)
 			}
 		}
-		if len(same) > 1 && strings.HasPrefix(r.Headline.Text, f.Title) {
+		if len(same) > 1 && i == 0 { // the headline is that of the first finding
 			r.Headline.Level = max(r.Headline.Level, f.Level)
 		}
 	}

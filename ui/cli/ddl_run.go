@@ -24,7 +24,7 @@ const ddlRunHelp = `
 
 --run makes one change, after you type the cluster's name. A non-unique index is added or dropped node by node: each is
 drained, changed on its own, and returned when it has caught up. If writers cannot be moved, a plain ALTER is proposed,
-with the time for which they wait. Any other ALTER, CREATE, RENAME or DROP of a table runs as it is, if it is
+with the time for which they wait. Any other ALTER, CREATE or RENAME of a table runs as it is, if it is
 harmless; --max-stall says which stall you accept. Anything else is refused.
 galeratop doctor prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or left before
 the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
