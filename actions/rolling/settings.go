@@ -114,7 +114,7 @@ func (t *progress) reverted() *Move {
 		}
 		end := Move{Kind: Finished, Code: codeReverted, Why: humanize.Join(why, others)}
 		if starts := t.runsOf(m, service.Start); len(starts) > 0 {
-			end.result = starts[0].Text
+			end.result = "This was the result of that start: " + starts[0].Text
 		}
 		return &end
 	}
