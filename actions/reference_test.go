@@ -23,6 +23,8 @@ func TestReferenceOfActions(t *testing.T) {
 	// Actions that are in no menu have no name in the code.
 	names := map[string]string{
 		"kill-query": "Kill query (`x`)", "kill-connection": "Kill connection (`X`)", "set-variable": "Change a setting (`c`, `C`)",
+		"write-option-file":   "Write a setting to galeratop's option file, in a rolling restart",
+		"restore-option-file": "Put the old option file back, in a rolling restart",
 		model.StopStatement:   "Kill all copies of a statement (`x` in Top queries)",
 		model.CloseIdle:       "Close the idle connections of an account (`a` on its finding)",
 		model.LimitAccount:    "Limit the connections of an account (`l` after either)",
@@ -43,6 +45,9 @@ func TestReferenceOfActions(t *testing.T) {
 		name, runs := cmp.Or(nodes.NameOf(id), names[id]), "over SQL"
 		if onHost[id] != "" {
 			name, runs = onHost[id], "on the host"
+		}
+		if strings.HasSuffix(id, "-option-file") {
+			runs = "on the host"
 		}
 		if slices.Contains([]string{"drain", "drain-kill", "undrain"}, id) {
 			runs = "at the balancers, over SQL"

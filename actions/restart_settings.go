@@ -52,12 +52,12 @@ func (f *SettingsForecast) Risks() (risks []string) {
 		if !c.Lost {
 			continue
 		}
-		text := c.Name + " goes back from " + settingText(c.Name, c.Now) + " to " + nextText(c) + " on " +
-			humanize.And(same.Of[c]) + ", since it was only set at runtime."
-		if settings.HasOption(c.Name) {
-			text += " To keep it, first set it with C in the console's Configuration pane, or in the option files."
-		}
-		risks = append(risks, text)
+		risks = append(risks, c.Name+" goes back from "+settingText(c.Name, c.Now)+" to "+nextText(c)+" on "+
+			humanize.And(same.Of[c])+".")
+	}
+	if len(risks) > 0 {
+		risks[len(risks)-1] += " To keep a value that was only set at runtime, first set it with C in the console's " +
+			"Configuration pane, or in the option files."
 	}
 	for _, option := range f.ineffective.Keys {
 		risks = append(risks, option+" in the option files of "+humanize.And(f.ineffective.Of[option])+

@@ -44,8 +44,9 @@ type node struct {
 
 	causalPoller, profilePoller, osThreadsPoller *slowPoller
 
-	identity hostIdentity
-	retired  *retirement // nil unless it is left out of the snapshots
+	identity  hostIdentity
+	forgotten bool        // by the roster, when that was last looked at
+	retired   *retirement // nil unless it is left out of the snapshots
 
 	link        model.Link
 	since       time.Time // of link

@@ -48,6 +48,7 @@ func (a *assembler) fillRetired(s *model.Snapshot) {
 		if view == nil || !a.mayBeRetired(s, view) {
 			continue
 		}
+		a.seekNote(n, s.At)
 		noted := slices.ContainsFunc(notes, func(note hostnotes.Note) bool {
 			// Another member may have the address by now, as with a virtual IP.
 			isBack := view.Member.After(note.At) || a.logs.showsMember(view.OwnName(), note.At)
@@ -66,6 +67,18 @@ func (a *assembler) fillRetired(s *model.Snapshot) {
 	for _, note := range notes { // the option files may still name a node that is forgotten here
 		if !slices.ContainsFunc(s.Nodes, note.Retired.Is) {
 			s.RetiredHosts = append(s.RetiredHosts, note.Retired.Hosts...)
+		}
+	}
+}
+
+// seekNote has the notes read again once a silent node is forgotten on this machine, as Retire does last.
+func (a *assembler) seekNote(n *node, now time.Time) {
+	a.rosterWorker.reloadSoon(now)
+	wasForgotten := n.forgotten
+	n.forgotten = a.isGone(n.address, "")
+	for _, l := range a.logs.nodes {
+		if n.forgotten && !wasForgotten {
+			l.due = now
 		}
 	}
 }

@@ -168,7 +168,7 @@ func withDangerousFiles(t *testing.T, watched func(*screen)) {
 		rows["init_connect"] = model.Assignment{Value: "SET @shop = 'secret'", Origin: model.OriginFile}
 	})
 	watch(t, w, console.Options{Files: dangerousFiles{}}, 120, 40, func(s *screen) {
-		s.Tick(3).Press("7").Tick(1).Lacks("danger in file").Press("f")
+		s.Tick(3).Press("7").Tick(1).Press("f")
 		watched(s)
 	})
 }

@@ -169,7 +169,7 @@ func TestASettingOfSimulatedNodesIsChangedFromTheKeyboardAndUndone(t *testing.T)
 			"fc_limit", "Enter").shows("gcs.fc_limit").Press("c").shows("gcs.fc_limit: on which node?").Press("Down", "Enter")
 		s.shows("gcs.fc_limit on db2", "must be equal on all nodes").Press("64", "Enter").shows("only db2", "db1 has 16 and db3")
 		s.Press("only db2", "Enter").shows("Type db2 and Enter").Press("db2", "Enter").
-			shows("Finished", "gcs.fc_limit is 64, and was 16", "wsrep_provider_options = gcs.fc_limit=64")
+			shows("Finished", "gcs.fc_limit is 64, and was 16", "wsrep_provider_options = ", "gcs.fc_limit=64")
 		s.Press("Esc", "m").shows("Changed since the console started")
 	})
 }

@@ -106,6 +106,7 @@ func (a *Assistant) Request(o Order) {
 func (a *Assistant) request(o Order) {
 	a.Requested, a.proc, a.begun, a.view, a.viewErr = o, nil, false, nil, nil
 	a.watch, a.declared, a.opened = stopwatch{}, nil, time.Time{}
+	a.readings = nil // the option files have often just been changed
 }
 
 // Refresh rereads the journal and the hosts whose readings may be stale.
@@ -343,7 +344,7 @@ func (a *Assistant) begin() error {
 		}
 		o.Index.Before = a.watch.timing
 	} else {
-		o.Changes = o.forecastSettings(a.Runner.Latest(), a.readings).Changes
+		o.Changes = o.forecastSettings(a.Runner.Latest(), a.currentView().Readings).Changes
 	}
 	p, err := Begin(a.Audit, a.cluster(), *o, a.now())
 	if err != nil {

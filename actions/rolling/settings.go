@@ -50,7 +50,7 @@ func (o *Order) forecastSettings(s *model.Snapshot, readings []*inventory.Readin
 
 // describeSettings adds to the first question what the restarts change.
 func (a *Assistant) describeSettings(out *steps.Move, s *model.Snapshot, o *Order) {
-	f := o.forecastSettings(s, a.readings)
+	f := o.forecastSettings(s, a.currentView().Readings)
 	out.Lost, out.Will = append(f.Risks(), out.Lost...), append(f.Effects(), out.Will...)
 	if o.Setting != nil {
 		out.Will = slices.Insert(out.Will, 1, "Each node gets the value in "+settings.OwnFile+" just before its restart. "+
@@ -100,25 +100,22 @@ func (t *progress) isRestored() bool {
 
 // reverted returns the end of the procedure once a node is back with its old file, or nil.
 func (t *progress) reverted() *Move {
-	var changed []string
-	for _, m := range t.order.Nodes[:min(len(t.done), len(t.order.Nodes))] {
-		if t.order.Setting == nil || t.hasNewFile(m) {
-			changed = append(changed, m.Name)
-			continue
-		}
-		why := m.Name + " did not start with " + t.order.Setting.Name + " = " + t.order.Setting.Value +
-			", and runs with its old option file again."
-		others := "No other node was touched."
-		if len(changed) > 0 {
-			others = humanize.And(changed) + " " + humanize.Agree(len(changed), "keeps", "keep") + " the new value."
-		}
-		end := Move{Kind: Finished, Code: codeReverted, Why: humanize.Join(why, others)}
-		if starts := t.runsOf(m, service.Start); len(starts) > 0 {
-			end.result = "This was the result of that start: " + starts[0].Text
-		}
-		return &end
+	done := t.order.Nodes[:len(t.done)]
+	failed := slices.IndexFunc(done, func(m Member) bool { return !t.hasNewFile(m) })
+	if t.order.Setting == nil || failed < 0 {
+		return nil
 	}
-	return nil
+	name := done[failed].Name
+	why := name + " did not start with " + t.order.Setting.Name + " = " + t.order.Setting.Value +
+		", and runs with its old option file again."
+	others := "No other node was touched."
+	if failed > 0 {
+		others = "The nodes before it keep the new value."
+	}
+	return &Move{
+		Kind: Finished, Code: codeReverted, Node: name, Why: humanize.Join(why, others),
+		result: "The error log of " + name + " has the cause. In the console, L shows it.",
+	}
 }
 
 // withSettings adds to the end of a restart the values that the nodes now run with, once those are read.

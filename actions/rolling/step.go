@@ -125,6 +125,9 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		a.askForIndex(out, s, o)
 	} else {
 		out.Title = "Restart " + humanize.And(m.Left) + ", one after the other"
+		if len(m.Left) == 1 {
+			out.Title, out.Question.Text = "Restart "+m.Left[0], "restart it"
+		}
 		describeDrain(out, s, o)
 		out.Will = slices.Concat(linkEffects(s), out.Will, describeOrder(o))
 		a.describeSettings(out, s, o)
@@ -174,6 +177,10 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 		t := steps.Turn{Name: member.Name, Address: member.Address, Text: "waiting"}
 		done := slices.IndexFunc(m.Done, func(d Outcome) bool { return d.Node == member.Name })
 		switch {
+		case m.Code == codeReverted && m.Node == member.Name:
+			t.State, t.Text = steps.FinishedAtCost, "back with its old file"
+		case m.Code == codeReverted && done < 0:
+			t.Text = "not touched"
 		case done >= 0 && o.Index != nil && m.Node != member.Name:
 			t.State, t.Text = steps.Finished, "done"
 		case done >= 0 && o.Index == nil:
@@ -214,6 +221,9 @@ func describeOrder(o *Order) []string {
 	does := "Each server is stopped and started through its service."
 	if o.Upgrade {
 		does = "Each server is stopped, upgraded with the configured command, and started."
+	}
+	if len(o.Nodes) == 1 {
+		return []string{does}
 	}
 	return []string{
 		does,

@@ -180,6 +180,26 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 	return actions.Require(true, text, "no rule objects to it")
 }
 
+const bufferPool = "innodb_buffer_pool_size"
+
+// poolFits refuses a buffer pool that a host is known to have no memory for. The server would take it, and be killed
+// once it has filled it, on all nodes at about the same time.
+func (c *settingCase) poolFits() actions.Check {
+	found := c.every("the hosts are not known to lack the memory", func(n *model.Node) actions.Check {
+		a, _ := c.subject.current(n)
+		after, _ := c.valueAfter(n)
+		more, left := settings.ParseSize(after).V-settings.ParseSize(a.Value).V, n.MemoryLeft()
+		if !left.Known || more <= left.V {
+			return actions.Check{Verdict: actions.Met}
+		}
+		why := "the pool would grow by " + humanize.Bytes(more) + ", but its host has " + humanize.Bytes(left.V) + " left"
+		return actions.Check{Verdict: actions.Failed, Code: "no-memory", Evidence: why}
+	})
+	const harm = "The kernel kills the server once the pool has filled."
+	found.Waivers = []actions.Waiver{{Risk: harm, Words: "the memory is enough", Deliberate: true}}
+	return found
+}
+
 // sameEverywhere keeps a setting that must be equal on all nodes from diverging.
 func (c *settingCase) sameEverywhere(why string) actions.Check {
 	text := c.subject.name + " ends up the same on all nodes"

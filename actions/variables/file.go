@@ -66,6 +66,22 @@ func (fs Files) WhyUnwritable() string {
 	return ""
 }
 
+// Overriders returns the files that would override a line for a setting in the other files, each with its node.
+func (fs Files) Overriders(s *model.Snapshot, name string) (files []string) {
+	for _, f := range fs {
+		n := s.Node(f.Node)
+		if f.Own == nil || n == nil {
+			continue
+		}
+		if later := f.Own.Overrider(name); later != "" {
+			files = append(files, later+" on "+n.Name)
+		} else if f.Own.Text.Decides(name) {
+			files = append(files, settings.OwnFile+" on "+n.Name)
+		}
+	}
+	return files
+}
+
 // Manager returns the program that manages the option files on any of the hosts, and the file that shows it.
 func (fs Files) Manager() (name, sign string) {
 	for _, f := range fs {
@@ -131,9 +147,9 @@ func readOwn(ctx context.Context, hosts *inventory.Hosts, n *model.Node) (*host.
 
 // apply makes the new text. It returns the option that stands for the result on a command line, or "".
 func (f *File) apply(e Edit, written *host.FileOptions) (option string) {
-	others := written.Values
+	others := written.Values // what the files would say without ours
 	if f.Own.Text.Decides(e.Name) && f.Own.Overrider(e.Name) == "" {
-		others = written.Earlier
+		others = written.Earlier // the last value is our own
 	}
 	f.before = settings.FileSettingOf(written.Values, e.Name)
 	f.text = f.Own.Text.With(e.Name, e.Value, others[settings.ProviderList])

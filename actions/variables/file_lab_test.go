@@ -43,6 +43,8 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 		{Name: "innodb_read_io_threads", Value: "3"},
 		{Name: "innodb_buffer_pool_size", Value: "256M"},
 		{Name: "sql_mode", Value: "NO_ZERO_DATE,STRICT_ALL_TABLES"},
+		{Name: "optimizer_switch", Value: "mrr=on"},
+		{Name: "optimizer_switch", Value: "index_merge=off"},
 		{Name: "time_zone", Value: "+01:00"},
 		{Name: "init_connect", Value: "SET @a = 'x' # y"},
 		{Name: "gcs.fc_limit", Value: "100"},
@@ -59,7 +61,7 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 			t.Errorf("%s: %+v; want %s", e, result, codeRejected)
 		}
 	}
-	if changes := forecast(); len(changes) != len(wanted) {
+	if changes := forecast(); len(changes) != len(wanted)-1 { // one is there twice
 		t.Errorf("a restart is said to change %+v; want %v", changes, wanted)
 	}
 	actiontest.Must(t, node.Stop(t.Context()))
@@ -71,7 +73,7 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 		t.Errorf("after the restart, the next one is said to change %+v", changes)
 	}
 	for _, e := range append(wanted, Edit{Name: "evs.suspect_timeout", Value: "PT3S"}) { // the last is in the lab's list
-		if a, _, _ := settings.AssignmentOf(console.Latest().Node(id), e.Name); !settings.Equivalent(e.Name, a.Value, e.Value) {
+		if a, _, _ := settings.AssignmentOf(console.Latest().Node(id), e.Name); !settings.Agrees(e.Name, a.Value, e.Value) {
 			t.Errorf("%s is %q after the restart; want %q", e.Name, a.Value, e.Value)
 		}
 	}

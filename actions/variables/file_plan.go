@@ -145,5 +145,5 @@ func (c *settingCase) needsRestart() bool {
 func (t *settingSubject) outgrowsPool(n *model.Node) bool {
 	most, _, _ := settings.AssignmentOf(n, "innodb_buffer_pool_size_max")
 	limit := settings.ParseSize(most.Value)
-	return t.name == "innodb_buffer_pool_size" && limit.Known && settings.ParseSize(t.wanted(n.ID)).V > limit.V
+	return t.name == bufferPool && limit.Known && settings.ParseSize(t.wanted(n.ID)).V > limit.V
 }

@@ -45,8 +45,10 @@ func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*inventory
 			return subject.edit(n).Value, true
 		case t == nil:
 			return "", false
-		case t.sent:
+		case t.sent && (subject.undo || !settings.Agrees(subject.name, t.got, t.to)): // it is not what was typed
 			return t.got, t.known
+		case t.sent:
+			return subject.edit(n).Value, t.known
 		default:
 			return t.to, settings.Equivalent(subject.name, t.was, t.to)
 		}

@@ -201,6 +201,9 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 		return dangers // restoring the old value is allowed; its dangers are only shown
 	}
 	p.Add(c.harmless(dangers))
+	if c.subject.name == bufferPool && c.setsValue() {
+		p.Add(c.poolFits())
+	}
 	value, _ := c.valueAfter(c.nodes[0])
 	for _, g := range effect.OfSetting(c.subject.name, value) {
 		p.Add(guards[g](c))

@@ -94,7 +94,7 @@ func (t *settingSubject) verifyStep(ctx context.Context, r *actions.Run, st *act
 	changed := fmt.Sprintf("%s is %s, and was %s.", t.name, displayValue(now), displayValue(target.was))
 	wanted := displayValue(target.to)
 	switch {
-	case settings.Equivalent(t.name, now, target.to):
+	case settings.Equivalent(t.name, now, target.to), settings.HasExpanded(t.name, now, target.to):
 		return actions.Done, changed
 	case settings.Equivalent(t.name, now, target.was):
 		return actions.Verifying, t.name + " is still " + displayValue(now) + "."
@@ -114,9 +114,14 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 		}
 	}
 	for _, edit := range subject.edits {
-		if edit.written != nil {
-			next.edits = append(next.edits, &fileTarget{node: edit.node, edit: edit.written.reverse(subject.name)})
+		if edit.written == nil {
+			continue
 		}
+		back := edit.written.reverse(subject.name)
+		if t := subject.target(edit.node); t != nil && settings.Accumulates(subject.name) {
+			back.Value = t.was // the earlier line may not name the flag
+		}
+		next.edits = append(next.edits, &fileTarget{node: edit.node, edit: back})
 	}
 	if len(next.targets)+len(next.edits) == 0 {
 		return nil

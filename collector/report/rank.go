@@ -135,7 +135,9 @@ func (r *Report) First() []Priority {
 	}
 	groups, _ := r.Groups()
 	for i := range groups {
-		if g := &groups[i]; !g.CanWait() && (g.Level > model.LevelNotice || !noBackup) {
+		g := &groups[i]
+		isListed := slices.ContainsFunc(out, func(t Priority) bool { return sameFault[t.Rule] == g.ID })
+		if !isListed && !g.CanWait() && (g.Level > model.LevelNotice || !noBackup) {
 			add(&g.Items[0].Finding, len(g.Items)-1)
 		}
 	}

@@ -43,14 +43,10 @@ func Agrees(name, running, written string) bool {
 	_, showsSwitch := model.ParseBool(running)
 	_, isSwitch := model.ParseBool(written)
 	switch {
-	case Equivalent(name, running, written):
+	case Equivalent(name, running, written), HasExpanded(name, running, written):
 		return true
 	case name == "log_bin": // its value in a file is the name of the logs
 		return showsSwitch && Equivalent(name, running, "ON") && (!isSwitch || written == "")
-	case expands(name, written):
-		has := strings.Split(strings.ToLower(running), ",")
-		lacks := func(item string) bool { return !slices.Contains(has, strings.TrimSpace(item)) }
-		return !slices.ContainsFunc(strings.Split(strings.ToLower(written), ","), lacks)
 	case strings.HasPrefix(name, "character_set_"), strings.HasPrefix(name, "collation_"):
 		return strings.EqualFold(strings.Replace(running, "utf8mb3", "utf8", 1), written)
 	}
@@ -59,10 +55,16 @@ func Agrees(name, running, written string) bool {
 
 var compositeMode = regexp.MustCompile(`(?i)\b(ANSI|TRADITIONAL|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL)\b`)
 
-// expands reports whether the server adds items to a list.
-func expands(name, written string) bool {
-	return name == "optimizer_switch" || (name == "sql_mode" && compositeMode.MatchString(written))
+// HasExpanded reports whether a running list is one that was given, with the items that the server adds to it.
+func HasExpanded(name, running, given string) bool {
+	expands := Accumulates(name) || (name == "sql_mode" && compositeMode.MatchString(given))
+	has := strings.Split(strings.ToLower(running), ",")
+	lacks := func(item string) bool { return !slices.Contains(has, strings.TrimSpace(item)) }
+	return expands && !slices.ContainsFunc(strings.Split(strings.ToLower(given), ","), lacks)
 }
+
+// Accumulates reports whether a value changes only the flags that it names, in a statement as in an option file.
+func Accumulates(name string) bool { return name == "optimizer_switch" }
 
 // isRounded reports whether the server has made a size a multiple of its unit.
 func isRounded(name, running, written string) bool {

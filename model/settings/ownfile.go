@@ -49,7 +49,9 @@ func (o Own) With(name, value, others string) Own {
 		return o.withOptions(others, append(o.optionsBut(name), name+"="+value))
 	}
 	option, value := OptionFor(name, value, nil)
-	return o.Without(name, others) + Own(option+" = "+OptionFileValue(value)+"\n")
+	line := option + " = " + OptionFileValue(value)
+	replaced := func(old string) bool { return old == line || (Sets(old, name) && !Accumulates(name)) }
+	return o.drop(replaced) + Own(line+"\n")
 }
 
 // Without returns the file without a setting.

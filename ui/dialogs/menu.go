@@ -69,6 +69,10 @@ func (m *menuMode) placeCursor() {
 			m.At = found[i].ID
 		}
 	}
+	named := func(c actions.NodeChoice) bool { return strings.EqualFold(c.Name, strings.TrimSpace(string(m.Text))) }
+	if i := slices.IndexFunc(found, named); i >= 0 && !m.userMoved { // other actions may mention its name
+		m.At = found[i].ID
+	}
 	if m.cursorIndex(found) < 0 && len(found) > 0 {
 		m.At = found[0].ID
 	}

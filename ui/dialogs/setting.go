@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/ui/console"
@@ -128,6 +129,10 @@ func (p *settingProposal) About(e *console.Env) []string {
 	var lines []string
 	if why := p.files.WhyUnwritable(); why != "" && !p.order.Remove {
 		lines = append(lines, "galeratop cannot write the option file of "+why+".")
+	}
+	if later := p.files.Overriders(e.Snap, p.order.Name); len(later) > 0 && !p.writes() {
+		lines = append(lines, "Your lines are overridden by "+humanize.And(later)+". E erases a setting from "+
+			settings.OwnFile+".")
 	}
 	return append(lines, p.printed()...)
 }

@@ -138,6 +138,12 @@ func lossLines(e *console.Env, p *console.Page, m *steps.Move) *console.Page {
 	if m.LosesNothing() {
 		return p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Text, steps.NoLoss)
 	}
+	if m.Question != nil && m.Question.Need == steps.NeedGo { // the risks of a whole procedure have no common subject
+		for _, risk := range m.Lost {
+			p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, risk)
+		}
+		return p
+	}
 	return p.Item(e.Mark(e.St.Warn, e.G.Level[2]), e.St.Warn, humanize.Join(losses(m)...))
 }
 
