@@ -33,13 +33,13 @@ func TestReferenceOfFindings(t *testing.T) {
 		t.Fatalf("%d rules have %d examples; run: go test ./model/diagnosis -update", len(usual), len(examples))
 	}
 	var text strings.Builder
-	text.WriteString(docpage.Head("id", "level", "example", "meaning"))
+	text.WriteString(docpage.Head("id", "level", "example"))
 	for _, f := range examples {
 		level := f.Level.String()
 		if l := usual[f.Rule]; l != model.LevelOK && l != f.Level {
 			level = min(l, f.Level).String() + " to " + max(l, f.Level).String()
 		}
-		text.WriteString(docpage.Row(docpage.Code(f.Rule), level, docpage.Plain(f.Title), docpage.Plain(f.Why)))
+		text.WriteString(docpage.Row(docpage.Code(f.Rule), level, docpage.Plain(f.Title)))
 	}
 	docpage.Keep(t, "reference/findings.md", "findings", text.String(), *update)
 }
