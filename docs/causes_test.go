@@ -10,14 +10,14 @@ import (
 
 func TestReferenceOfCauses(t *testing.T) {
 	var text strings.Builder
-	text.WriteString(docpage.Head("id", "grade", "meaning", "cure"))
+	// The cure stays, because help prints this row for a pasted log line.
+	text.WriteString(docpage.Head("id", "meaning", "cure"))
 	for _, c := range errorlog.Causes() {
-		meanings := []string{c.Meaning}
-		for _, r := range c.Rivals {
-			meanings = append(meanings, r.Cause+" ("+r.Check+")")
+		meaning := docpage.Plain(c.Meaning)
+		if len(c.Rivals) > 0 {
+			meaning += " (" + docpage.Code(string(c.Grade())) + ")"
 		}
-		meaning := docpage.Plain(strings.Join(meanings, "; or "))
-		text.WriteString(docpage.Row(docpage.Code(c.ID), string(c.Grade()), meaning, docpage.Plain(c.Cure)))
+		text.WriteString(docpage.Row(docpage.Code(c.ID), meaning, docpage.Plain(c.Cure)))
 	}
 	docpage.Keep(t, "reference/causes.md", "causes", text.String(), *update)
 }
