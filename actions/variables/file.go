@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
@@ -190,8 +191,8 @@ func judgeStart(ctx context.Context, r *actions.Runner, n *model.Node, e Edit, o
 	order := actions.HostOrder{ID: service.Restart, Node: n.ID, Hosts: hosts, Readings: []*inventory.Reading{reading}}
 	found := service.MayStart(r.Latest(), order)
 	dependsOnGroup := found.Code == service.CodeNoPrimary || found.Code == service.CodeCannotJoin
-	if found.Verdict == actions.Failed && !dependsOnGroup {
-		return actions.NewRefusal(codeRejected, n.Name+" would not start again: "+found.Evidence)
+	if (found.Verdict == actions.Failed && !dependsOnGroup) || found.Code == preflight.ReasonOptionInDoubt {
+		return actions.NewRefusal(codeRejected, n.Name+" might not start again: "+found.Evidence)
 	}
 	return nil
 }

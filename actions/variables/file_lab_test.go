@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model/settings"
@@ -22,7 +23,9 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 	appendTo(t, node.DefaultsFile, "\n!includedir "+dir+"\n")
 	actiontest.Must(t, node.Exec(t.Context(), "INSTALL SONAME 'sql_errlog'"))
 	console := actiontest.LabConsole(t, c, "ops", session)
-	console.Runner.Options.Hosts = *actiontest.LabHosts(c)
+	hosts := *actiontest.LabHosts(c)
+	hosts.Transport = transport.Transport{Prefix: []string{"env", "NODE={host}"}} // the lab's own passes no input
+	console.Runner.Options.Hosts = hosts
 	readSettings(console)
 	id := console.NodeID("db2")
 	forecast := func() []settings.Change {
@@ -56,7 +59,11 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 			t.Fatalf("%s: %+v", e, result)
 		}
 	}
-	for _, e := range []Edit{{Name: "sql_mode", Value: "NO_SUCH_MODE"}, {Name: "gcache.size", Value: "big"}} {
+	for _, e := range []Edit{
+		{Name: "sql_mode", Value: "NO_SUCH_MODE"},
+		{Name: "gcache.size", Value: "big"},
+		{Name: "wsrep_sst_method", Value: "rsnyc"},
+	} {
 		if result := write(e); result.Code != codeRejected {
 			t.Errorf("%s: %+v; want %s", e, result, codeRejected)
 		}
@@ -68,7 +75,7 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 	actiontest.Must(t, node.LaunchAsIs())
 	actiontest.Must(t, node.WaitSynced(t.Context()))
 	console = actiontest.LabConsole(t, c, "ops", session)
-	console.Runner.Options.Hosts, id = *actiontest.LabHosts(c), console.NodeID("db2")
+	console.Runner.Options.Hosts, id = hosts, console.NodeID("db2")
 	if changes := forecast(); len(changes) > 0 {
 		t.Errorf("after the restart, the next one is said to change %+v", changes)
 	}

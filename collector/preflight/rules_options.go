@@ -16,6 +16,9 @@ import (
 	"github.com/galeratop/galeratop/model/galera"
 )
 
+// ReasonOptionInDoubt is an option that looks misspelt, although that is not proven.
+const ReasonOptionInDoubt = "option-in-doubt"
+
 // withOwnFaults replaces a verdict if the node's own options or files end the start before that, or may do so. Danger
 // stays: the fault may be mended before the next start.
 func (c *analysis) withOwnFaults(v *Verdict) *Verdict {
@@ -38,8 +41,9 @@ func (c *analysis) withOwnFaults(v *Verdict) *Verdict {
 	}
 	if doubt := c.ownDoubt(); doubt != "" && v.Code != CodeDown && v.Kind != Unknown {
 		return &Verdict{
-			Kind: Unknown, Code: CodeUnknown, Reason: "option-in-doubt", Text: doubt + "; if that is in order: " + v.Text, Harm: v.Harm,
-			Do: []string{"Check the spelling: the server exits on what it does not know."}, Evidence: v.Evidence,
+			Kind: Unknown, Code: CodeUnknown, Reason: ReasonOptionInDoubt, Harm: v.Harm,
+			Text: doubt + "; if that is in order: " + v.Text,
+			Do:   []string{"Check the spelling: the server exits on what it does not know."}, Evidence: v.Evidence,
 		}
 	}
 	return v
@@ -84,6 +88,7 @@ var mistypedValues = []struct {
 	cure        string
 }{
 	{regexp.MustCompile(`^(gcache|gcs|repl)\..*size$`), regexp.MustCompile(`(?i)^[0-9]+(\.[0-9]+ *[a-z]*| +[a-z]+|[a-z]{2,})$`), "512M or 2G"},
+	{regexp.MustCompile(`^(gcache|gcs|repl)\..*size$`), regexp.MustCompile(`^[^0-9+-]`), "512M or 2G"},
 	{regexp.MustCompile(`^(evs|gmcast|pc)\..*(timeout|period)$`), regexp.MustCompile(`^[0-9]+ *[a-zA-Z]+$`), "PT30S"},
 }
 
