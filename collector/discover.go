@@ -97,7 +97,8 @@ func (a *assembler) discover(n *node) {
 		} else {
 			m = a.addMember(address)
 		}
-		if m != nil && (m == n || m.member.IsZero() || !n.isJoining()) {
+		isPresent := m == n || !n.isJoining()
+		if m != nil && (isPresent || m.member.IsZero()) {
 			m.member = n.sample.At
 		}
 		if m != nil && m.sample == nil && a.c.options.OnMember != nil {

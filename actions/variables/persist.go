@@ -35,7 +35,7 @@ func PersistCurrent(nodes []*model.Node, name string, files map[string]*inventor
 // value, or on all if that needs a restart. It returns nil for other kinds of plan.
 func PersistPlan(s *model.Snapshot, p *actions.Plan, files map[string]*inventory.NodeOptions) []ConfigLines {
 	subject, ok := p.Subject.(*settingSubject)
-	if !ok || subject.remove || (subject.files != nil && subject.restarts) || len(subject.edits) > 0 {
+	if !ok || subject.files != nil || len(subject.edits) > 0 {
 		return nil
 	}
 	nodes := settingNodes(galera.ClusterOf(s, subject.anchorNode()), subject)

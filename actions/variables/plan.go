@@ -231,7 +231,8 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 	}
 	for _, n := range c.nodes {
 		a, ok := t.current(n)
-		if !ok || t.remove || (t.undo && t.target(n.ID) == nil) {
+		onlyFile := t.remove || (t.undo && t.target(n.ID) == nil)
+		if !ok || onlyFile {
 			continue
 		}
 		to, err := normalize(t.name, t.wanted(n.ID), a.Value)
@@ -259,8 +260,11 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 
 // joined refuses the plan if a node has joined the component since it was made.
 func (c *settingCase) joined() *actions.Refusal {
+	if !c.clusterWide() || c.subject.undo || len(c.subject.targets) == 0 {
+		return nil
+	}
 	for _, n := range c.nodes {
-		if c.clusterWide() && len(c.subject.targets) > 0 && !c.subject.undo && c.subject.target(n.ID) == nil {
+		if c.subject.target(n.ID) == nil {
 			return actions.NewRefusal("component-changed", n.Name+" has joined since this was chosen: start over")
 		}
 	}
