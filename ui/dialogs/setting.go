@@ -131,7 +131,7 @@ func (p *settingProposal) About(e *console.Env) []string {
 		lines = append(lines, "galeratop cannot write the option file of "+why+".")
 	}
 	if later := p.files.Overriders(e.Snap, p.order.Name); len(later) > 0 && !p.writes() {
-		lines = append(lines, "Your lines are overridden by "+humanize.And(later)+". E erases a setting from "+
+		lines = append(lines, "Your lines are overridden by "+humanize.And(later)+". Delete removes a setting from "+
 			settings.OwnFile+".")
 	}
 	return append(lines, p.printed()...)
