@@ -80,6 +80,7 @@ type Collector struct {
 	settled  chan struct{}
 	once     sync.Once
 	varied   bool
+	observer func(*model.Snapshot)
 }
 
 // New returns a collector that is idle until Run.
@@ -132,6 +133,9 @@ func (c *Collector) Demand(subjects model.Subject) { c.demand.Store(uint32(subje
 // Call it before Run.
 func (c *Collector) VaryTicks() { c.varied = true }
 
+// Observe has every snapshot passed to see, on the goroutine of Run. Call it before Run.
+func (c *Collector) Observe(see func(*model.Snapshot)) { c.observer = see }
+
 // SetInterval changes the time between ticks.
 func (c *Collector) SetInterval(d time.Duration) {
 	select {
@@ -171,6 +175,9 @@ func (c *Collector) Run(ctx context.Context) {
 
 // publish sends a snapshot, replacing any unread one.
 func (c *Collector) publish(s *model.Snapshot) {
+	if c.observer != nil {
+		c.observer(s)
+	}
 	c.latest.Store(s)
 	select {
 	case <-c.out:

@@ -30,6 +30,7 @@ func (r *Report) HTML(out io.Writer) error {
 		r.htmlVerdict(),
 		g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.ClusterItems(), htmlFinding))),
 		r.htmlChecks(),
+		g.Iff(r.Headroom != nil, r.htmlHeadroom),
 		g.Iff(len(r.Checked.Figures) > 0, r.htmlCapacity),
 		g.Iff(len(r.Checked.Sizes) > 0, r.htmlSizes),
 		g.Iff(len(r.Checked.Queries) > 0, r.htmlQueries),
@@ -113,9 +114,18 @@ func htmlGroup(kind Group) g.Node {
 }
 
 func (r *Report) htmlCapacity() g.Node {
-	figures := r.Figures()
+	return section("Capacity", htmlFigures("Capacity", r.Figures()), h.Ul(h.Class("dim"), items(r.Caveats())))
+}
+
+func (r *Report) htmlHeadroom() g.Node {
+	return section("Headroom", h.P(g.Text(r.Headroom.Summary())), htmlFigures("Headroom", r.Headroom.Table()),
+		h.Ul(h.Class("dim"), items(r.Headroom.Notes())))
+}
+
+// htmlFigures takes the first row and the first column for headers.
+func htmlFigures(label string, figures [][]string) g.Node {
 	rows := g.Map(figures[1:], func(row []string) g.Node { return h.Tr(rowHead(row[0]), g.Map(row[1:], textCell)) })
-	return section("Capacity", table("Capacity", "", heads("", figures[0]...), rows), h.Ul(h.Class("dim"), items(r.Caveats())))
+	return table(label, "", heads("", figures[0]...), rows)
 }
 
 func (r *Report) htmlSizes() g.Node {

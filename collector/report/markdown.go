@@ -48,6 +48,7 @@ func (r *Report) Markdown(out io.Writer) error {
 	if len(fine) > 0 {
 		fmt.Fprintf(&b, "\n%s: %s.\n", r.NotFoundLabel(), strings.Join(fine, "; "))
 	}
+	r.headroom(&b)
 	r.capacity(&b)
 	if sizes := r.Largest(largest); len(sizes) > 0 {
 		b.WriteString("\n## Largest tables\n\n| table | size | est. rows |\n|---|--:|--:|\n")
@@ -144,7 +145,22 @@ func (r *Report) capacity(b *strings.Builder) {
 		return
 	}
 	b.WriteString("\n## Capacity\n\n")
-	for i, cells := range r.Figures() {
+	markdownTable(b, r.Figures())
+	bullets(b, r.Caveats())
+}
+
+func (r *Report) headroom(b *strings.Builder) {
+	if r.Headroom == nil {
+		return
+	}
+	b.WriteString("\n## Headroom\n\n" + cell(r.Headroom.Summary()) + "\n\n")
+	markdownTable(b, r.Headroom.Table())
+	bullets(b, r.Headroom.Notes())
+}
+
+// markdownTable takes the first row for the header.
+func markdownTable(b *strings.Builder, rows [][]string) {
+	for i, cells := range rows {
 		for _, c := range cells {
 			b.WriteString("| " + cell(c) + " ")
 		}
@@ -152,7 +168,6 @@ func (r *Report) capacity(b *strings.Builder) {
 			b.WriteString(strings.Repeat("|---", len(cells)) + "|\n")
 		}
 	}
-	bullets(b, r.Caveats())
 }
 
 func bullets(b *strings.Builder, lines []string) {

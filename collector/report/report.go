@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/backup"
+	"github.com/galeratop/galeratop/model/headroom"
 )
 
 // Version is the version of the JSON format.
@@ -35,6 +36,8 @@ type Report struct {
 	Findings    []model.Finding `json:"findings"` // from the diagnosis rules, as in the console
 	Checked     Checked         `json:"checked"`
 	Since       *Change         `json:"since,omitempty"`
+	// Headroom is what limits growth. It is nil in the reports of earlier versions.
+	Headroom *headroom.Load `json:"headroom,omitempty"`
 	// Edition rises when a check stops reporting something, so that a comparison does not take that for a repair.
 	Edition int `json:"edition,omitempty"`
 

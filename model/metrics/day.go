@@ -12,12 +12,20 @@ type Day struct {
 	hours  map[int64]map[string]*dayHour   // by hours since 1970, then by node
 	minute int64                           // the current minute
 	counts map[string]*[numMetrics]float32 // samples in the current minute
+	last   time.Time                       // of the previous snapshot
 }
 
 // DaySpan is the period that a Day covers.
 const DaySpan = 24 * time.Hour
 
-type dayHour [numMetrics][60]float32
+type dayHour [numMetrics][60]Minute
+
+// Minute is what is known of one metric in one minute.
+type Minute struct {
+	Mean float32
+	// Seconds is how much of the minute was watched. It is 0 for a gap, and for a value that was filled in.
+	Seconds float32
+}
 
 // NewDay returns an empty Day.
 func NewDay() *Day {
@@ -25,7 +33,7 @@ func NewDay() *Day {
 }
 
 // at returns the slot for a minute, allocating it if needed.
-func (d *Day) at(node string, m Metric, minute int64) *float32 {
+func (d *Day) at(node string, m Metric, minute int64) *Minute {
 	nodes := d.hours[minute/60]
 	if nodes == nil {
 		nodes = make(map[string]*dayHour)
@@ -36,7 +44,7 @@ func (d *Day) at(node string, m Metric, minute int64) *float32 {
 		h = new(dayHour)
 		for m := range h {
 			for i := range h[m] {
-				h[m][i] = noValue
+				h[m][i].Mean = noValue
 			}
 		}
 		nodes[node] = h
@@ -49,6 +57,11 @@ func (d *Day) Add(s *model.Snapshot) {
 	if s.At.IsZero() {
 		return
 	}
+	step := s.At.Sub(d.last)
+	if step < 0 || step > 5*max(s.Interval, time.Second) { // nobody watched in between
+		step = s.Interval
+	}
+	d.last = s.At
 	minute := s.At.Unix() / 60
 	if minute != d.minute {
 		d.minute = minute
@@ -75,33 +88,47 @@ func (d *Day) Add(s *model.Snapshot) {
 			}
 			at := d.at(n.ID, m, minute)
 			if counts[m]++; counts[m] == 1 {
-				*at = 0
+				*at = Minute{}
 			}
-			*at += (float32(v.V) - *at) / counts[m]
+			at.Mean += (float32(v.V) - at.Mean) / counts[m]
+			at.Seconds = min(at.Seconds+float32(step.Seconds()), 60)
 		}
 	}
 }
 
 // Fill sets the value of a minute unless it already has one.
 func (d *Day) Fill(node string, m Metric, at time.Time, v float64) {
-	if p := d.at(node, m, at.Unix()/60); *p == noValue && v >= 0 {
-		*p = float32(v)
+	if p := d.at(node, m, at.Unix()/60); p.Mean == noValue && v >= 0 {
+		p.Mean = float32(v)
 	}
 }
 
-// Merge fills the gaps in d from o.
+// Merge fills the gaps in d from o. Of a minute that both know, the one that was watched for longer stays.
 func (d *Day) Merge(o *Day) {
 	for hour, nodes := range o.hours {
 		for node, h := range nodes {
 			for m := range h {
 				for i, v := range h[m] {
-					if p := d.at(node, Metric(m), hour*60+int64(i)); *p == noValue { //nolint:gosec // there are some twenty metrics
+					p := d.at(node, Metric(m), hour*60+int64(i)) //nolint:gosec // there are some twenty metrics
+					if p.Mean == noValue || v.Seconds > p.Seconds {
 						*p = v
 					}
 				}
 			}
 		}
 	}
+}
+
+// Minutes returns the minutes of the day up to until, the newest first.
+func (d *Day) Minutes(node string, m Metric, until time.Time) []Minute {
+	all := make([]Minute, DaySpan/time.Minute)
+	for back := range all {
+		minute := until.Unix()/60 - int64(back)
+		if h := d.hours[minute/60][node]; h != nil {
+			all[back] = h[m][minute%60]
+		}
+	}
+	return all
 }
 
 // Columns fills dst with the latest points up to until, each the mean over the given minutes. Buckets have fixed
@@ -112,8 +139,8 @@ func (d *Day) Columns(node string, m Metric, until time.Time, minutes int, dst [
 		first := (last - int64(len(dst)-1-i)) * int64(minutes)
 		sum, n := 0.0, 0
 		for minute := first; minute < first+int64(minutes) && minute <= until.Unix()/60; minute++ {
-			if h := d.hours[minute/60][node]; h != nil && h[m][minute%60] != noValue {
-				sum, n = sum+float64(h[m][minute%60]), n+1
+			if h := d.hours[minute/60][node]; h != nil && h[m][minute%60].Mean != noValue {
+				sum, n = sum+float64(h[m][minute%60].Mean), n+1
 			}
 		}
 		if dst[i] = (model.Real{}); n > 0 {

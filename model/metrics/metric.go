@@ -37,6 +37,11 @@ const (
 	Active      // sessions of clients that run a statement
 	LockWaits   // those of them that wait for a lock
 	GaleraWaits // those that wait for flow control, certification or a schema change
+
+	ServerCores  // cores that the server keeps busy
+	DiskTime     // DiskBusy, or the share of the cgroup's disk limit if that is higher
+	AppliersBusy // share of the appliers that have a write-set
+	Connections  // open connections
 	numMetrics
 )
 
@@ -90,6 +95,17 @@ var metricOf = [numMetrics]func(*model.Node) model.Real{
 	Active:      sessions(threads.Load.Total),
 	LockWaits:   sessions(func(l threads.Load) float64 { return l[threads.WaitsForLocks] }),
 	GaleraWaits: sessions(func(l threads.Load) float64 { return l[threads.WaitsForGalera] }),
+
+	ServerCores: func(n *model.Node) model.Real {
+		h := n.HostUsage()
+		return model.Real{V: h.ServerCPU.V * h.Cores.V, Known: h.ServerCPU.Known}
+	},
+	DiskTime: func(n *model.Node) model.Real {
+		h := n.HostUsage()
+		return model.Real{V: max(h.DiskBusy.V, h.DiskLimitUsed.V), Known: h.DiskBusy.Known || h.DiskLimitUsed.Known}
+	},
+	AppliersBusy: threads.AppliersBusy,
+	Connections:  func(n *model.Node) model.Real { return float(n.Status().ThreadsConnected) },
 }
 
 func sessions(part func(threads.Load) float64) func(*model.Node) model.Real {

@@ -43,6 +43,28 @@ func AppliersIdle(n *model.Node) bool {
 	return idle
 }
 
+// Rests reports whether an applier has nothing to do.
+func (t *Thread) Rests() bool {
+	phase := t.Phase()
+	return t.State == "" || phase == PhaseStandby || phase == PhaseApplied
+}
+
+// AppliersBusy returns the share of a node's appliers that have a write-set. It is unknown if none is visible.
+func AppliersBusy(n *model.Node) model.Real {
+	var busy, all float64
+	for i := range n.Sample.Processes.Rows {
+		t := Thread{Node: n, Process: &n.Sample.Processes.Rows[i]}
+		if !Applies(n.Sample, t.Process) || IsRollbacker(t.Process) {
+			continue
+		}
+		all++
+		if !t.Rests() {
+			busy++
+		}
+	}
+	return model.Real{V: busy / max(all, 1), Known: all > 0}
+}
+
 // SeeksRows reports whether an applier changes or deletes rows, each of which it has to find first.
 func SeeksRows(p *model.Process) bool {
 	seeks := strings.HasPrefix(p.State, "Delete_rows_log_event::") || strings.HasPrefix(p.State, "Update_rows_log_event::")

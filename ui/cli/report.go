@@ -24,6 +24,8 @@ import (
 	"github.com/galeratop/galeratop/collector/report/gather"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
+	"github.com/galeratop/galeratop/model/headroom"
+	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/config"
 	"github.com/galeratop/galeratop/ui/console"
@@ -133,6 +135,8 @@ func gatherReport(
 	t.Refresh = 500 * time.Millisecond
 	hosts := HostsOf(t)
 	col := sessions.session(t, hosts, readsAll).Collector
+	day := metrics.NewDay()
+	col.Observe(day.Add)
 	s, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
@@ -168,9 +172,28 @@ func gatherReport(
 	gather.Plans(ctx, inspector, s, found.Queries)
 	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, sessions.state().acks().Of(s))))
 	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
+	stop() // until then, the collector writes to day
+	day.Merge(recordedMinutes(ctx, std, t, began))
+	r.Headroom = headroom.Measure(s, day)
 	r.Limit(t.Limits)
 	warnOfUnmatched(std, t, r.Checked.Findings, func(id string) bool { return slices.Contains(report.CheckIDs(), id) })
 	return r, nil
+}
+
+// recordedMinutes returns as much of the configured recording as a console loads. A day would take minutes to read.
+func recordedMinutes(ctx context.Context, std *streams, t *config.Target, until time.Time) *metrics.Day {
+	day := metrics.NewDay()
+	past, notice := recordedSnapshots(t, until.Add(-backfillSpan), until)
+	if notice != "" {
+		std.warn(notice)
+	}
+	if past == nil {
+		return day
+	}
+	for s := range past(ctx) {
+		day.Add(s)
+	}
+	return day
 }
 
 // ranked returns what was found in the order of the report, for the Health pane.
@@ -316,6 +339,9 @@ func writeReport(std *streams, r *report.Report, write func(*report.Report, io.W
 	text.WriteString(name + ": " + r.Summary() + "\n")
 	for i, t := range r.First() {
 		fmt.Fprintf(&text, "  %d. %s: %s\n", i+1, t.Level, t.Heading())
+	}
+	if r.Headroom != nil {
+		text.WriteString(r.Headroom.Summary() + "\n")
 	}
 	_, err := io.WriteString(std.out, text.String())
 	return err

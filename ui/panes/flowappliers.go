@@ -77,12 +77,6 @@ func appliersOf(n *model.Node) (all []threads.Thread) {
 	return all
 }
 
-// rests reports whether an applier has nothing to do.
-func rests(t *threads.Thread) bool {
-	phase := t.Phase()
-	return t.State == "" || phase == threads.PhaseStandby || phase == threads.PhaseApplied
-}
-
 // applierLines lists a node's appliers in at most height lines. If not all fit, those longest at work come first.
 func applierLines(e *console.Env, n *flowRow, width, height int) []string {
 	title := "Appliers of " + n.Name
@@ -93,7 +87,7 @@ func applierLines(e *console.Env, n *flowRow, width, height int) []string {
 	if len(all) == 0 {
 		return []string{e.Rule(width, title, "", "", ""), e.Line(width).To(1).Put(e.St.Dim, whyNoAppliers(e, n)).String()}
 	}
-	working := slices.DeleteFunc(slices.Clone(all), func(t threads.Thread) bool { return rests(&t) })
+	working := slices.DeleteFunc(slices.Clone(all), func(t threads.Thread) bool { return t.Rests() })
 	detail := fmt.Sprintf("%d of %d busy", len(working), len(all))
 	if n.flow.Parallel.V >= 1 {
 		detail += "; the writes would allow " + strconv.Itoa(int(n.flow.Parallel.V)) + " in parallel"
@@ -102,7 +96,7 @@ func applierLines(e *console.Env, n *flowRow, width, height int) []string {
 	if room := height - 1; len(all) > room {
 		slices.SortStableFunc(working, func(a, b threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
 		note = humanize.Int(int64(len(all)-room)) + " more"
-		all = append(working, slices.DeleteFunc(all, func(t threads.Thread) bool { return !rests(&t) })...)[:room]
+		all = append(working, slices.DeleteFunc(all, func(t threads.Thread) bool { return !t.Rests() })...)[:room]
 	}
 	lines := []string{e.Rule(width, title, detail, note, e.St.Dim)}
 	for i := range all {
@@ -125,7 +119,7 @@ func whyNoAppliers(e *console.Env, n *flowRow) string {
 
 func applierLine(e *console.Env, t *threads.Thread, width int) string {
 	l := e.Line(width).Field(e.St.Dim, strconv.FormatUint(t.ID, 10), 8, true).Fill("", " ", 1)
-	if rests(t) {
+	if t.Rests() {
 		return l.To(l.At+8).Put(e.St.Dim, threads.PhaseStandby.String()).String()
 	}
 	st := e.St.Text

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/headroom"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -24,6 +25,7 @@ type health struct {
 	console.Listing[healthRow]
 	e        *console.Env
 	unfolded map[healthKind]bool
+	load     *headroom.Load
 }
 
 var (
@@ -111,6 +113,7 @@ func (p *health) Refresh() {
 		p.registerAccounts(&all[i])
 	}
 	p.List.Set(all)
+	p.load = headroom.Measure(p.e.Snap, p.e.Day)
 }
 
 // registerAccounts tells the redactor about accounts that a check found, which may never appear in a process list.
@@ -183,7 +186,7 @@ func (p *health) View(width, height int) []string {
 // fill adds what fits whole: the findings after the selected one and the limited checks.
 func (p *health) fill(lines []string, width, height int) []string {
 	limits := p.e.LimitedChecks(width)
-	lines = append(lines, p.meters(width, height-len(lines))...)
+	lines = append(lines, p.headroom(width, height-len(lines))...)
 	for _, f := range p.List.Rows[slices.Index(p.List.Rows, p.List.Current())+1:] {
 		next := p.preview(f, "Next", width, math.MaxInt)
 		if len(lines)+len(next)+len(limits) > height {

@@ -7,7 +7,52 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/headroom"
+	"github.com/galeratop/galeratop/ui/draw"
 )
+
+// headroom draws what limits growth. Its parts appear whole or not at all, the most important first.
+func (p *health) headroom(width, height int) []string {
+	if p.load == nil || height < 2 {
+		return nil
+	}
+	e := p.e
+	summary, figures := e.FindingPage(width, false), e.FindingPage(width, false).Add(p.peaks(width)...)
+	summary.Words(e.St.Text, p.load.Summary())
+	for _, note := range p.load.Notes() {
+		figures.Words(e.St.Dim, note)
+	}
+	lines := []string{e.Rule(width, "Headroom", "", "", "")}
+	for _, part := range [][]string{summary.Lines(), figures.Lines()} {
+		if len(lines)+len(part) <= height {
+			lines = append(lines, part...)
+		}
+	}
+	lines = append(lines, p.meters(width, height-len(lines))...)
+	if len(lines) == 1 {
+		return nil
+	}
+	return lines
+}
+
+// peaks draws the table of the busiest minutes.
+func (p *health) peaks(width int) (lines []string) {
+	rows := p.load.Table()
+	widths := make([]int, len(rows[0]))
+	for _, row := range rows {
+		for i, cell := range row {
+			widths[i] = max(widths[i], min(draw.Cells(cell), width/4))
+		}
+	}
+	st := p.e.St.Dim
+	for _, row := range rows {
+		l := p.e.Line(width).To(1)
+		for i, cell := range row {
+			l.Field(st, cell, widths[i], false).Fill("", " ", 2)
+		}
+		lines, st = append(lines, l.String()), p.e.St.Text
+	}
+	return lines
+}
 
 // meters draws what the nodes can run out of, the tightest first.
 func (p *health) meters(width, height int) []string {
@@ -25,12 +70,9 @@ func (p *health) meters(width, height int) []string {
 			}
 		}
 	}
-	if len(rows) == 0 || height < 2 {
-		return nil
-	}
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.Share(), a.Share()) })
-	lines := []string{p.e.Rule(width, "Headroom", "tightest first", "", "")}
-	for _, r := range rows[:min(len(rows), most, height-1)] {
+	var lines []string
+	for _, r := range rows[:min(len(rows), most, height)] {
 		st := p.e.St.Text
 		if r.Tight() {
 			st = p.e.St.Warn

@@ -1,0 +1,107 @@
+package headroom
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Summary names the resource that is nearest to its limit, and says whether the cluster could lose a node.
+func (l *Load) Summary() string {
+	text := "What is nearest to its limit is unknown"
+	if p := l.Nearest; p.Share.Known {
+		text = "Nearest to its limit"
+		if len(l.Notes()) > 0 {
+			text += ", of what was measured"
+		}
+		text += fmt.Sprintf(": %s on %s, %s", nameOf(p.Of), p.Node, p.figure(inSentence))
+	}
+	t := l.Takeover
+	switch t.Answer {
+	case NoSurvivor:
+		return text + ". If a node fails, there may be no other to serve its clients."
+	case Unknown:
+		return text + ". Whether the others could take a failed node's clients is unknown: that needs the CPU and " +
+			"connections of all nodes in the same minute."
+	case Fits:
+		return text + ". The others could take a failed node's clients: at worst, " + t.CPU.text() + "."
+	}
+	worst := t.CPU
+	if t.Connections.Share.V >= 1 {
+		worst = t.Connections
+	}
+	return text + ". The others could not take a failed node's clients: " + worst.text() + "."
+}
+
+func (m Moved) text() string {
+	return fmt.Sprintf("without %s, %s on %s would have been %s", m.Failed, nameOf(m.Of), m.Node, m.figure(inSentence))
+}
+
+// Table returns a header, and a row for each node.
+func (l *Load) Table() [][]string {
+	rows := [][]string{{"busiest"}}
+	for _, g := range gauges {
+		rows[0] = append(rows[0], g.name)
+	}
+	for _, peaks := range l.Peaks {
+		row := []string{peaks[0].Node}
+		for _, p := range peaks {
+			row = append(row, p.figure(inCell))
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+var gapTexts = map[Gap]string{
+	NoAnswer: "no answer", NoHostAccess: "no host access", TooShort: "watched for too short a time",
+	NotReported: "the server or its host does not show it",
+}
+
+// Notes says why figures are missing, once for each reason.
+func (l *Load) Notes() (notes []string) {
+	for _, gap := range []Gap{NoAnswer, NoHostAccess, NotReported, TooShort} {
+		var names []string
+		for _, p := range slices.Concat(l.Peaks...) {
+			if p.Gap == gap && !slices.Contains(names, nameOf(p.Of)) {
+				names = append(names, nameOf(p.Of))
+			}
+		}
+		if names != nil {
+			notes = append(notes, "Not measured: "+humanize.And(names)+" ("+gapTexts[gap]+").")
+		}
+	}
+	return notes
+}
+
+// figureStyle has the words before the time of a figure, and the format of its watched seconds.
+type figureStyle struct{ at, partial string }
+
+var inSentence, inCell = figureStyle{" at ", " (measured for %.0fs)"}, figureStyle{" ", " (%.0fs)"}
+
+func (p Peak) figure(style figureStyle) string {
+	const wholeMinute = 55 // seconds, since ticks do not end with the minute
+	if !p.Share.Known {
+		return "not measured"
+	}
+	text := humanize.Percent(p.Share.V)
+	if p.Minute.IsZero() {
+		return text + " now"
+	}
+	if p.Share.V > 0 {
+		text += style.at + p.Minute.Local().Format("15:04")
+	}
+	if p.Seconds < wholeMinute {
+		text += fmt.Sprintf(style.partial, p.Seconds)
+	}
+	return text
+}
+
+func nameOf(r model.Resource) string {
+	if i := slices.IndexFunc(gauges, func(g gauge) bool { return g.of == r }); i >= 0 {
+		return gauges[i].name
+	}
+	return Kinds[r].Name
+}
