@@ -51,7 +51,8 @@ func takeover(s *model.Snapshot, day *metrics.Day) Takeover {
 	for _, n := range model.NodesWhere(s.Nodes, (*model.Node).Synced) {
 		minutes := func(m metrics.Metric) []metrics.Minute { return day.Minutes(n.ID, m, s.At) }
 		cpu = append(cpu, member{n, n.HostUsage().Cores.V, minutes(metrics.ServerCores), minutes(metrics.CPU)})
-		connections = append(connections, member{n, float64(setting(n, "max_connections")), minutes(metrics.Connections), nil})
+		most := float64(setting(n, "max_connections"))
+		connections = append(connections, member{n, most, minutes(metrics.Connections), nil})
 	}
 	fragile := slices.ContainsFunc(s.Components, func(c model.Component) bool {
 		return c.Primary && c.Quorum != nil && c.Quorum.Crashes == 0
@@ -59,7 +60,8 @@ func takeover(s *model.Snapshot, day *metrics.Day) Takeover {
 	if len(cpu) < 2 || fragile {
 		return Takeover{Answer: NoSurvivor}
 	}
-	t := Takeover{Answer: Unknown, CPU: worstMove(s, CPU, cpu), Connections: worstMove(s, model.Connections, connections)}
+	t := Takeover{Answer: Unknown, CPU: worstMove(s, CPU, cpu)}
+	t.Connections = worstMove(s, model.Connections, connections)
 	switch {
 	case t.CPU.Share.V >= fullCPU || t.Connections.Share.V >= 1:
 		t.Answer = Overloads
