@@ -68,6 +68,9 @@ func hostRowOf(id string) *hostRow {
 	return lists.Find(hostRows, func(r *hostRow) bool { return r.id == id })
 }
 
+// IsAction reports whether an action is an operation on a host.
+func IsAction(id string) bool { return hostRowOf(id) != nil }
+
 // The operations on hosts.
 const (
 	Start   = "start"

@@ -56,6 +56,8 @@ type Account struct {
 	Entries     []Entry      `json:"timeline"`
 	Conclusions []Conclusion `json:"conclusions"`
 	Skipped     []Skipped    `json:"skipped,omitempty"`
+	// Interruptions are those of the whole logs, in the order in which they began.
+	Interruptions []Interruption `json:"-"`
 }
 
 // Node sums up the log of a node. The counts are of the period asked for.
@@ -117,6 +119,8 @@ type Conclusion struct {
 
 	Grade  model.Grade   `json:"grade,omitempty"` // of Cause
 	Rivals []model.Rival `json:"rivals,omitempty"`
+
+	laterSide []string // the nodes that went their own way, if histories parted
 }
 
 // setCause takes nil for a cause that is not known.
@@ -187,6 +191,7 @@ func Read(ctx context.Context, sources []Source, o Options) (*Account, error) {
 	told := slices.Concat(s.failures(), s.failedTransfers(), s.votes())
 	told = slices.Concat(told, s.looseErrors(told), s.warnings(a.Entries))
 	a.Conclusions = slices.Concat(told, s.links(), partings, lines.ending(partings), lines.clocks(), s.gaps())
+	a.Interruptions = together(s.interruptions(partings))
 	return a, nil
 }
 

@@ -103,6 +103,8 @@ func (s *study) tellEnd(entry *Entry, run *errorlog.Run) {
 	case r == nil:
 		entry.Kind = errorlog.Stopped
 		return
+	case r.cause != nil && r.cause.ID == model.CauseOwnKill:
+		entry.Kind, entry.Level, entry.Text = KindKilled, model.LevelNotice, r.text
 	case r.topic != TopicFailedStart:
 		entry.Kind = KindKilled
 	case r.cause == nil && len(r.evidence) > 0:

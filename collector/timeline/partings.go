@@ -132,7 +132,8 @@ func (l *lineage) tellFork(f fork) Conclusion {
 		c.Level = model.LevelWarning
 	}
 	c.Text = fmt.Sprintf("%s at %s, from seqno %d on: one side (%s) %s, the other (%s) %s.",
-		head, l.stamp(c.At), f.seqno, f.a.title(), writeWords[first], f.b.title(), writeWords[second])
+		head, l.stamp(c.At), f.seqno, f.earlierSide(), writeWords[first], f.b.title(), writeWords[second])
+	c.laterSide = f.b.nodes()
 	for _, g := range []*group{f.a, f.b} {
 		c.Nodes = append(c.Nodes, g.nodes()...)
 		q := l.quote(g.witness.node, g.witness.entry)
@@ -145,6 +146,22 @@ func (l *lineage) tellFork(f fork) Conclusion {
 	c.Advice = "Unless an SST has since given all nodes the data of one side, they may differ, even if all are Synced: galeratop verify " +
 		"compares the rows. Save the data of each side before a node rejoins."
 	return c
+}
+
+// earlierSide names the members of a that did not go on to b: a node that bootstraps may fork from its own last view.
+func (f fork) earlierSide() string {
+	names := memberNames(f.a.View)
+	if len(names) != f.a.Size {
+		names = f.a.nodes()
+	}
+	stayed := except(names, slices.Concat(memberNames(f.b.View), f.b.nodes()))
+	switch {
+	case len(stayed) == len(names):
+		return f.a.title()
+	case len(stayed) == 0:
+		return "the cluster until then"
+	}
+	return strings.Join(stayed, ", ")
 }
 
 // aftermath says how the side that gave way got back: that is the one whose nodes first got data from others.

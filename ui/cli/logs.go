@@ -168,17 +168,12 @@ func logsOfCluster(
 
 // ownKills returns the servers that this user has killed. If the audit log cannot be read, the error logs are told
 // without it.
-func ownKills(audit *actions.Audit, cluster string) (kills []timeline.Kill) {
+func ownKills(audit *actions.Audit, cluster string) []timeline.Kill {
 	history, err := audit.ReadLog(cluster)
 	if err != nil {
 		return nil
 	}
-	for _, r := range history.Runs {
-		if r.Action == service.Kill && r.Stage == actions.Done.String() && len(r.Steps) > 0 {
-			kills = append(kills, timeline.Kill{Node: r.Steps[0].Node, Done: r.Last})
-		}
-	}
-	return kills
+	return service.KillsIn(history.Runs)
 }
 
 // awaitMembers returns the first snapshot in which each node has failed, or has told where its log is.
