@@ -19,6 +19,7 @@ func (b *bundle) readAudit() error {
 	if err != nil {
 		return err
 	}
+	b.runs = history.Runs
 	var out strings.Builder
 	for i := range history.Runs {
 		if r := &history.Runs[i]; !r.Last.Before(b.From) && !r.Began.After(b.To) {
@@ -33,20 +34,20 @@ func (b *bundle) readAudit() error {
 
 // addRun adds one action to the timeline and writes its steps to out.
 func (b *bundle) addRun(out *strings.Builder, r *actions.PastRun) {
-	redact, who := func(text string) string { return text }, r.User
-	if b.redactor != nil {
-		redact, who = b.redactor.Sentence, b.redactor.User(r.User)
-	}
+	title, who := b.planned(r, r.Title), b.person(r.User)
 	source := "action by " + who
-	b.entries = append(b.entries, entry{at: r.Began, source: source, what: redact(r.Title)})
+	b.entries = append(b.entries, entry{at: r.Began, source: source, what: title})
 	how := "outcome unknown"
 	if r.Ended {
-		how = r.Stage + ": " + redact(r.Text)
-		b.entries = append(b.entries, entry{at: r.Last, source: source, what: redact(r.Title) + ": " + how})
+		how = r.Stage + ": " + b.outcome(r, r.Text)
+		b.entries = append(b.entries, entry{at: r.Last, source: source, what: title + ": " + how})
 	}
-	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime), escapeMarkdown(redact(r.Title)), escapeMarkdown(who), escapeMarkdown(how))
+	fmt.Fprintf(out, "## %s %s\n\nBy %s. %s\n\n", r.Began.Local().Format(time.DateTime),
+		escapeMarkdown(title), escapeMarkdown(who), escapeMarkdown(how))
 	for _, s := range r.Steps {
-		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", escapeMarkdown(s.Node), s.Stage, strings.ReplaceAll(model.Printable(redact(s.Text), 2000), "`", "'"), escapeMarkdown(redact(s.Words)))
+		fmt.Fprintf(out, "- %s, %s: `%s` %s\n", escapeMarkdown(s.Node), s.Stage,
+			strings.ReplaceAll(model.Printable(b.planned(r, s.Text), 2000), "`", "'"),
+			escapeMarkdown(b.outcome(r, s.Words)))
 	}
 	out.WriteString("\n")
 }

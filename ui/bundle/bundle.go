@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
 )
@@ -45,6 +47,15 @@ type bundle struct {
 	entries  []entry
 	last     *model.Snapshot
 	files    []file
+
+	// The summary is derived from these.
+	firstSnapshot time.Time
+	troubles      []trouble               // the findings that hurt clients
+	watched       map[model.FindingID]int // where those of the last snapshot are in troubles
+	account       timeline.Account
+	unreadLogs    []string
+	runs          []actions.PastRun
+	notes         []hostnotes.Note
 }
 
 type file struct{ name, about, text string }
@@ -84,11 +95,11 @@ func (b *bundle) collect(ctx context.Context, recording string) error {
 	if err := b.record(ctx, recording); err != nil {
 		return err
 	}
-	b.readLogs(ctx)
-	b.readEvidence()
 	if err := b.readAudit(); err != nil {
 		b.Missing = append(b.Missing, "the audit log: "+err.Error())
 	}
+	b.readLogs(ctx)
+	b.readEvidence()
 	findings, err := json.MarshalIndent(b.last.Findings, "", "  ")
 	if err != nil {
 		return err
@@ -96,6 +107,11 @@ func (b *bundle) collect(ctx context.Context, recording string) error {
 	b.files = append([]file{
 		{"timeline.md", "", b.timeline()}, {"findings.json", "", string(findings) + "\n"}, {"variables.md", "", variables(b.last)},
 	}, b.files...)
+	if b.redactor != nil {
+		for i := range b.files {
+			b.files[i].text = b.redactor.Homes(b.files[i].text)
+		}
+	}
 	return ctx.Err()
 }
 
@@ -111,13 +127,14 @@ func (b *bundle) record(ctx context.Context, path string) error {
 			break
 		}
 		if b.redactor != nil {
-			s = b.redactor.Snapshot(s)
+			s = b.masked(s)
 		}
 		if b.last == nil {
-			if b.From = s.At; !b.Since.IsZero() && b.Since.Before(s.At) {
+			b.From, b.firstSnapshot = s.At, s.At
+			if !b.Since.IsZero() && b.Since.Before(s.At) {
 				b.From = b.Since
 			}
-			b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: "the recording begins: " + s.Headline.Text})
+			b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: "the recording begins: " + verdict(s)})
 		}
 		// Event numbers start over whenever the recorder restarts.
 		numbered := *s
@@ -130,6 +147,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 		if err := w.Add(&numbered); err != nil {
 			return errors.Join(err, w.Close())
 		}
+		b.watch(s)
 		b.last, b.To = s, s.At
 		b.Snapshots++
 	}

@@ -31,8 +31,8 @@ const (
 	client = "10.4.7.9"
 )
 
-// incident is a minute in which db2 fails; noon is in UTC.
-func incident(yield func(*model.Snapshot) bool) {
+// failingNode is a minute in which db2 fails; noon is in UTC.
+func failingNode(yield func(*model.Snapshot) bool) {
 	for second := range 60 {
 		s := &model.Snapshot{
 			Version: model.SnapshotVersion, Tick: uint64(second), At: modeltest.Noon.Add(time.Duration(second) * time.Second),
@@ -82,7 +82,7 @@ func source(t *testing.T) Source {
 		return 0, err
 	}
 	return Source{
-		Past: incident, Audit: &actions.Audit{Path: audit},
+		Past: failingNode, Audit: &actions.Audit{Path: audit},
 		Hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}, Name: func(address string) string { return strings.TrimSuffix(address, ":3306") }},
 	}
 }
@@ -155,7 +155,7 @@ func TestTheTimeLineHasEventsLogsAndActionsInTheirOrder(t *testing.T) {
 			times, sources = append(times, strings.TrimSpace(cells[1])), append(sources, strings.Fields(cells[2])[0])
 		}
 	}
-	if !slices.IsSorted(times) || strings.Join(sources, " ") != "galeratop log log log log galeratop action action log log" {
+	if !slices.IsSorted(times) || strings.Join(sources, " ") != "galeratop log log galeratop action action log" {
 		t.Errorf("%v\n%s", sources, page)
 	}
 	if !strings.Contains(page, "1 more time") || !strings.Contains(page, "no route to host") || strings.Contains(page, "old trouble") {

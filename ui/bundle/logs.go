@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/timeline"
@@ -23,6 +25,7 @@ const logSlack = time.Minute
 func (b *bundle) readLogs(ctx context.Context) {
 	if !b.Hosts.Known() {
 		b.Missing = append(b.Missing, "error logs: no host can be read; "+access.UseSSH)
+		b.unreadLogs = []string{"No host can be read."}
 		return
 	}
 	nodes := b.last.Nodes
@@ -31,11 +34,13 @@ func (b *bundle) readLogs(ctx context.Context) {
 	for i, n := range nodes {
 		all.Go(func() { logs[i], errs[i] = b.Hosts.LogTail(ctx, n) })
 	}
+	all.Go(func() { b.notes = b.Hosts.Notes(ctx, nodes) })
 	all.Wait()
 	var sources []timeline.Source
 	for i, n := range nodes {
 		if errs[i] != nil {
 			b.Missing = append(b.Missing, "the error log of "+n.Name+": "+errs[i].Error())
+			b.unreadLogs = append(b.unreadLogs, n.Name)
 			continue
 		}
 		b.addLog(n.Name, logs[i])
@@ -72,6 +77,7 @@ func (b *bundle) addLog(node string, log *host.History) {
 	}
 	if log.Truncated && first.After(b.From) {
 		b.Missing = append(b.Missing, fmt.Sprintf("the error log of %s before %s: only its end is read", node, first.Local().Format(time.DateTime)))
+		b.unreadLogs = append(b.unreadLogs, node)
 	}
 	about := "the error log of " + node
 	if hidden > 0 {
@@ -83,16 +89,37 @@ func (b *bundle) addLog(node string, log *host.History) {
 // addLogEntries adds what the logs tell together.
 func (b *bundle) addLogEntries(ctx context.Context, sources []timeline.Source) {
 	o := timeline.Options{Zone: time.Local, Since: timeline.BoundAt(b.From), Until: timeline.BoundAt(b.To.Add(logSlack))}
+	o.Kills = service.KillsIn(b.runs)
+	if len(sources) < len(b.last.Members().Nodes) {
+		o.Missing = b.unreadLogs
+	}
 	if b.redactor != nil {
 		o.Redact = b.redactor.LogLine
 	}
 	account, err := timeline.Read(ctx, sources, o)
 	if err != nil {
-		return // there is nothing to tell
+		b.unreadLogs = append(b.unreadLogs, err.Error())
+		return
+	}
+	b.account = *account
+	for _, i := range account.Interruptions {
+		if t := b.loggedTrouble(&i); t.killed && b.covers(t.began) {
+			what := "went down without warning " + b.beginning(t.period)
+			b.entries = append(b.entries, entry{at: t.began, level: model.LevelCritical, logs: t.nodes, what: what})
+		}
 	}
 	for i := range account.Entries {
 		e := &account.Entries[i]
-		b.entries = append(b.entries, entry{e.At, e.Level, "log of " + e.Node, e.Text, e.Count - 1, e.Until})
+		told := func(i timeline.Interruption) bool {
+			return i.Fault == timeline.FaultDied && slices.Contains(i.Nodes, e.Node) && !e.At.After(i.Began)
+		}
+		vanished := e.Kind == timeline.KindKilled && e.Cause == model.CauseKilled
+		if vanished && slices.ContainsFunc(account.Interruptions, told) {
+			continue
+		}
+		b.entries = append(b.entries, entry{
+			at: e.At, level: e.Level, logs: []string{e.Node}, what: e.Text, repeats: e.Count - 1, until: e.Until,
+		})
 	}
 }
 
@@ -116,7 +143,7 @@ func (b *bundle) addWarnings(node string, log *host.History) {
 			continue
 		}
 		seen[key] = len(b.entries)
-		b.entries = append(b.entries, entry{at: l.At, level: model.LevelWarning, source: "log of " + node, what: l.Text})
+		b.entries = append(b.entries, entry{at: l.At, level: model.LevelWarning, logs: []string{node}, what: l.Text})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -16,6 +17,7 @@ type entry struct {
 	at     time.Time
 	level  model.Level
 	source string
+	logs   []string // the nodes that logged it, in place of a source
 	what   string
 	// For a repeated message: how many more times it occurred, and when last.
 	repeats int
@@ -25,11 +27,51 @@ type entry struct {
 // sourceSelf labels what galeratop observed itself.
 const sourceSelf = "galeratop"
 
-func events(s *model.Snapshot) []entry {
-	out := make([]entry, len(s.Events))
+func events(s *model.Snapshot) (out []entry) {
 	for i := range s.Events {
 		e := &s.Events[i]
-		out[i] = entry{at: e.At, level: e.Level, source: sourceSelf, what: e.Text}
+		// That finding only repeats an error log, and takes a kill by galeratop for a crash.
+		if e.Rule != "crashed" {
+			out = append(out, entry{at: e.At, level: e.Level, source: sourceSelf, what: e.Text})
+		}
+	}
+	return out
+}
+
+// verdict is the headline without its notices, which look back on what the timeline tells better.
+func verdict(s *model.Snapshot) string {
+	if s.Headline.Level != model.LevelNotice {
+		return s.Headline.Text
+	}
+	members := s.Members().Nodes
+	return fmt.Sprintf("%d of %d nodes Synced", len(model.NodesWhere(members, (*model.Node).Synced)), len(members))
+}
+
+func (e *entry) origin() string {
+	if e.logs == nil {
+		return e.source
+	}
+	return "log of " + strings.Join(slices.SortedFunc(slices.Values(e.logs), humanize.CompareNatural), ", ")
+}
+
+// folded makes one row of what several logs say at the same moment, and of what a source says again and again.
+func folded(entries []entry) (out []entry) {
+	const sameMoment = 2 * time.Second
+	first, previous := map[string]int{}, map[string]int{} // The newest row by its text, and by its origin.
+	for _, e := range entries {
+		i, seen := first[e.what]
+		if seen && e.logs != nil && out[i].logs != nil && e.at.Sub(out[i].at) <= sameMoment {
+			out[i].logs = lists.AppendNew(slices.Clone(out[i].logs), e.logs[0])
+			out[i].repeats, out[i].until = max(out[i].repeats, e.repeats), latest(out[i].until, e.until)
+			delete(previous, e.origin())
+			continue
+		}
+		if i, seen := previous[e.origin()]; seen && out[i].what == e.what && out[i].origin() == e.origin() {
+			out[i].repeats, out[i].until = out[i].repeats+e.repeats+1, latest(e.at, e.until)
+			continue
+		}
+		first[e.what], previous[e.origin()] = len(out), len(out)
+		out = append(out, e)
 	}
 	return out
 }
@@ -45,7 +87,8 @@ var markup = strings.NewReplacer(`\`, `\\`, "|", `\|`, "`", "\\`", "*", `\*`, "[
 func (b *bundle) timeline() string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "# %s, %s to %s\n\n", escapeMarkdown(cmp.Or(b.Cluster, b.last.Cluster)), b.From.Local().Format("2 January 2006, 15:04"), b.To.Local().Format("15:04"))
-	fmt.Fprintf(&out, "At the end: %s: %s\n", b.last.Headline.Level, escapeMarkdown(b.last.Headline.Text))
+	out.WriteString(b.summary())
+	fmt.Fprintf(&out, "## At the end\n\n%s: %s\n", b.last.Headline.Level, escapeMarkdown(verdict(b.last)))
 	begun := "\n"
 	for i := range b.last.Findings {
 		if f := &b.last.Findings[i]; f.Level >= model.LevelWarning {
@@ -61,7 +104,7 @@ func (b *bundle) timeline() string {
 		b.To.Local().Format("UTC-07:00"))
 	slices.SortStableFunc(b.entries, func(a, b entry) int { return a.at.Compare(b.at) })
 	day := b.From.Local().Format(time.DateOnly)
-	for _, e := range b.entries {
+	for _, e := range folded(b.entries) {
 		form, level := time.TimeOnly, ""
 		if e.at.Local().Format(time.DateOnly) != day {
 			form = time.DateTime
@@ -73,7 +116,7 @@ func (b *bundle) timeline() string {
 		if e.repeats > 0 {
 			again = fmt.Sprintf(" (and %s until %s)", humanize.Count(e.repeats, "more time"), e.until.Local().Format(time.TimeOnly))
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), escapeMarkdown(e.source), level, escapeMarkdown(e.what), again)
+		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), escapeMarkdown(e.origin()), level, escapeMarkdown(e.what), again)
 	}
 	b.writeContents(&out)
 	return out.String()

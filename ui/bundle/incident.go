@@ -1,0 +1,234 @@
+package bundle
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/collector/timeline"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model"
+)
+
+// incidentGap is the longest calm within one incident.
+const incidentGap = time.Minute
+
+// actionLead is how long before an incident an action may have caused it.
+const actionLead = 10 * time.Second
+
+// incident is what is known of one stretch of trouble. What is empty is unknown.
+type incident struct {
+	period
+	troubles []trouble
+	deeds    []deed
+	losses   []model.LostWrites
+}
+
+// period began between earliest, which may be unknown, and began. If it is open, it ended after the bundle's end.
+type period struct {
+	earliest, began, ended time.Time
+	open                   bool
+	// vagueEnd says that it was over by then, and possibly much earlier.
+	vagueEnd bool
+}
+
+// trouble is an interruption that the logs show, or else a finding of the recording.
+type trouble struct {
+	period
+	fault timeline.Fault
+	nodes []string
+	// slows is set if writes were only slow.
+	slows bool
+	// cause is a clause: the title of a finding, or why a node died.
+	cause  string
+	grade  model.Grade
+	killed bool
+}
+
+// deed is an action. who is empty if only a log shows it.
+type deed struct {
+	at        time.Time
+	who, what string
+}
+
+// stopsWrites has the rules that find that no write succeeds.
+var stopsWrites = []string{
+	"nobody-serves", "nobody-answers", "no-primary", "no-node-open", "no-writes", "flow-control-standstill",
+	"flow-control-unseen",
+}
+
+// watch follows the findings that hurt clients, or call for a recovery, through the snapshots.
+func (b *bundle) watch(s *model.Snapshot) {
+	before := b.watched
+	b.watched = map[model.FindingID]int{}
+	for _, i := range before {
+		b.troubles[i].ended, b.troubles[i].open = s.At, false
+	}
+	for i := range s.Findings {
+		f := &s.Findings[i]
+		if f.Level < model.LevelWarning || (f.Kind != model.KindFault && !f.Recover) {
+			continue
+		}
+		at, known := before[f.ID()]
+		if !known {
+			at = len(b.troubles)
+			b.troubles = append(b.troubles, b.troubleOf(f, s))
+		}
+		b.watched[f.ID()], b.troubles[at].open = at, true
+	}
+}
+
+func (b *bundle) troubleOf(f *model.Finding, s *model.Snapshot) trouble {
+	since := cmp.Or(f.Since, s.At)
+	t := trouble{period: period{began: since, ended: s.At}, cause: f.Title, grade: model.GradeOf(f.Rivals)}
+	// What is found in the first seconds of a recording may be much older.
+	if since.Sub(b.firstSnapshot).Abs() > 5*time.Second {
+		t.earliest = since
+	}
+	if slices.Contains(stopsWrites, f.Rule) {
+		t.fault = timeline.FaultOutage
+	}
+	t.slows = t.fault == 0 && strings.HasPrefix(f.Rule, "flow-control")
+	return t
+}
+
+// loggedTrouble ends an interruption without a logged end if the last snapshot shows that it is over.
+func (b *bundle) loggedTrouble(i *timeline.Interruption) trouble {
+	t := trouble{period: period{earliest: i.Earliest, began: i.Began, ended: i.Ended}, fault: i.Fault, nodes: i.Nodes}
+	if i.Cause != nil {
+		t.cause, t.grade, t.killed = i.Cause.Meaning, i.Cause.Grade(), i.Cause.ID == model.CauseKilled
+	}
+	if i.Ended.IsZero() {
+		isDown := func(n *model.Node) bool { return slices.Contains(i.Nodes, n.Name) && !n.Synced() }
+		apart := i.Fault == timeline.FaultSplit && len(b.last.Partings) > 0
+		t.ended, t.open = b.To, apart || slices.ContainsFunc(b.last.Nodes, isDown)
+		t.vagueEnd = !t.open
+	}
+	return t
+}
+
+// incidents joins the troubles that overlap, and gives each incident its actions and lost writes.
+func (b *bundle) incidents() (all []incident) {
+	troubles := slices.Clone(b.troubles)
+	for i := range b.account.Interruptions {
+		t := b.loggedTrouble(&b.account.Interruptions[i])
+		if t.ended.After(b.From) && !t.began.After(b.To) && !(t.vagueEnd && t.began.Before(b.From)) {
+			troubles = append(troubles, t)
+		}
+	}
+	slices.SortStableFunc(troubles, func(a, b trouble) int { return a.began.Compare(b.began) })
+	for _, t := range troubles {
+		if len(all) == 0 || t.began.Sub(all[len(all)-1].ended) > incidentGap {
+			all = append(all, incident{period: t.period})
+		}
+		last := &all[len(all)-1]
+		last.extend(t.period)
+		last.troubles = append(last.troubles, t)
+	}
+	// An orderly stop of some nodes is maintenance.
+	all = slices.DeleteFunc(all, func(x incident) bool { return x.mainTrouble() == nil })
+	deeds, losses := b.deeds(), b.losses()
+	for i := range all {
+		x := &all[i]
+		x.deeds = slices.DeleteFunc(slices.Clone(deeds), func(d deed) bool { return !x.covers(d.at) })
+		x.deeds = slices.CompactFunc(x.deeds, func(a, b deed) bool { return a.who == b.who && a.what == b.what })
+		x.losses = slices.DeleteFunc(slices.Clone(losses), func(l model.LostWrites) bool { return !x.covers(l.At) })
+	}
+	return all
+}
+
+func (p *period) extend(next period) {
+	if next.ended.After(p.ended) {
+		p.ended, p.vagueEnd = next.ended, next.vagueEnd
+	}
+	p.open = p.open || next.open
+}
+
+func (p *period) covers(at time.Time) bool {
+	return at.After(p.began.Add(-actionLead)) && at.Before(p.ended.Add(incidentGap/2))
+}
+
+// mainTrouble returns the split brain if there was one, or else the first trouble. Logs say more of causes than
+// findings about nodes that do not answer. It returns nil if nodes were only stopped, and others served.
+func (x *incident) mainTrouble() *trouble {
+	for _, fits := range []func(trouble) bool{
+		func(t trouble) bool { return t.fault == timeline.FaultSplit },
+		func(t trouble) bool { return t.fault == timeline.FaultDied },
+		func(t trouble) bool { return t.fault != timeline.FaultStopped },
+	} {
+		if i := slices.IndexFunc(x.troubles, fits); i >= 0 {
+			return &x.troubles[i]
+		}
+	}
+	return nil
+}
+
+func (t trouble) isDowntime() bool { return t.fault != 0 && t.fault <= timeline.FaultDied }
+
+func (x *incident) nodesDown() (names []string) {
+	for _, t := range x.troubles {
+		if t.isDowntime() {
+			names = append(names, t.nodes...)
+		}
+	}
+	slices.SortFunc(names, humanize.CompareNatural)
+	return slices.Compact(names)
+}
+
+// deeds returns the actions in the audit log, those in the notes on the hosts, and the bootstraps in the error logs.
+func (b *bundle) deeds() (all []deed) {
+	runs := slices.Clone(b.runs)
+	for _, note := range b.notes {
+		var journal actions.History
+		if json.Unmarshal(note.Journal, &journal) == nil {
+			runs = append(runs, slices.DeleteFunc(journal.Runs, func(r actions.PastRun) bool { return !r.Ended })...)
+		}
+		if g := note.GivenUp; g != nil && len(g.Nodes) > 0 {
+			all = append(all, deed{note.At, b.person(g.By), "Keep the data of " + strings.Join(g.Kept, ", ")})
+		}
+	}
+	for i := range runs {
+		r := &runs[i]
+		what := b.planned(r, r.Title)
+		if r.Stage != actions.Done.String() {
+			what += " (not completed)"
+		}
+		all = append(all, deed{r.Began, b.person(r.User), what})
+	}
+	for _, e := range b.account.Entries {
+		during := func(r actions.PastRun) bool { return e.At.After(r.Began.Add(-time.Second)) && e.At.Before(r.Last) }
+		if e.Kind == errorlog.Founding && !slices.ContainsFunc(runs, during) {
+			all = append(all, deed{at: e.At, what: "Start " + e.Node + " as a cluster of its own"})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b deed) int { return a.at.Compare(b.at) })
+	return all
+}
+
+// losses returns the best record of each loss. The nodes of one side have lost the same writes, so they count once.
+func (b *bundle) losses() (all []model.LostWrites) {
+	records := slices.Clone(b.last.LostWrites)
+	for _, note := range b.notes {
+		if note.Lost != nil {
+			records = append(records, *note.Lost)
+		}
+	}
+	for _, next := range records {
+		i := slices.IndexFunc(all, func(l model.LostWrites) bool {
+			return l.ID == next.ID || (l.First != "" && l.First == next.First)
+		})
+		switch {
+		case i < 0:
+			all = append(all, next)
+		case next.Transactions > all[i].Transactions:
+			all[i] = next
+		case next.Transactions == all[i].Transactions && next.Supersedes(&all[i]):
+			all[i] = next
+		}
+	}
+	return all
+}

@@ -1,0 +1,81 @@
+package bundle
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/collector/hostnotes"
+	"github.com/galeratop/galeratop/collector/timeline"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/privacy"
+)
+
+func minute(n int) time.Time { return modeltest.Noon.Add(time.Duration(n) * time.Minute) }
+
+// hourWith is a bundle of an hour that ends well, in which db1 has a fault from the 10th to the 20th minute.
+func hourWith(fault timeline.Fault) *bundle {
+	b := &bundle{Summary: Summary{From: minute(0), To: minute(60)}, last: &model.Snapshot{Nodes: modeltest.Healthy(0)}}
+	b.account.Interruptions = []timeline.Interruption{
+		{Fault: fault, Nodes: []string{"db1"}, Earliest: minute(10), Began: minute(10), Ended: minute(20)},
+	}
+	return b
+}
+
+func TestAnOrderlyStopOfOneNodeIsNoIncident(t *testing.T) {
+	b := hourWith(timeline.FaultStopped)
+	if got := b.incidents(); len(got) != 0 || strings.Count(strings.TrimSpace(b.summary()), "\n") != 0 {
+		t.Errorf("want no incident and one line, got %+v", got)
+	}
+}
+
+func TestNotesTellALatecomerWhoDecidedAndWhatWasLost(t *testing.T) {
+	b := hourWith(timeline.FaultSplit)
+	lost := model.LostWrites{ID: "a", Node: "db1", First: "x", Transactions: 7, At: minute(15)}
+	sameSide, restored := lost, lost
+	sameSide.ID, restored.End = "b", &model.LossEnd{Outcome: model.LossRestored, At: minute(50)}
+	decision := hostnotes.Note{At: minute(12), GivenUp: &hostnotes.GivenUp{Nodes: [][]string{{"db1"}}, By: "ann@ws"}}
+	b.notes = []hostnotes.Note{decision, {Lost: &lost}, {Lost: &restored}, decision, {Lost: &sameSide}, {Lost: &lost}}
+	x := b.incidents()[0]
+	if len(x.deeds) != 1 || x.deeds[0].who != "ann" || len(x.losses) != 1 || x.losses[0].End == nil {
+		t.Errorf("want one decision by ann and one restored loss, got %+v", x)
+	}
+}
+
+func TestARecordingDatesAnOutage(t *testing.T) {
+	b := hourWith(timeline.FaultStopped)
+	f := model.Finding{Rule: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Since: minute(30)}
+	b.watch(&model.Snapshot{At: minute(31), Findings: []model.Finding{f}})
+	b.watch(&model.Snapshot{At: minute(33)})
+	want := period{earliest: minute(30), began: minute(30), ended: minute(33)}
+	if got := b.incidents(); len(got) != 1 || got[0].period != want || got[0].mainTrouble().fault != timeline.FaultOutage {
+		t.Errorf("want an outage in %+v, got %+v", want, got)
+	}
+}
+
+func TestTheSummaryOfAnIncidentHasAtMost15Lines(t *testing.T) {
+	b := hourWith(timeline.FaultDied)
+	b.unreadLogs = []string{"db2"}
+	for i := range 30 {
+		b.runs = append(b.runs, actions.PastRun{Title: strings.Repeat("x", i), Began: minute(11)})
+		if text := b.summary(); strings.Count(text, "\n") > 15 {
+			t.Fatalf("want at most 15 lines:\n%s", text)
+		}
+	}
+}
+
+func TestMaskingKeepsOwnCommandsAndHidesHomes(t *testing.T) {
+	b := &bundle{redactor: privacy.NewRedactor()}
+	b.redactor.User("mariadb")
+	const command = "systemctl start mariadb"
+	if got := b.planned(&actions.PastRun{Action: service.Start}, command); got != command {
+		t.Errorf("want the command unchanged, got %q", got)
+	}
+	s := &model.Snapshot{Marked: true, Findings: []model.Finding{{Do: []string{"Read /home/ann.lee/x."}, Marks: []model.Mark{}}}}
+	if got := b.masked(s).Findings[0].Do[0]; strings.Contains(got, "lee") || !strings.HasSuffix(got, "/x.") {
+		t.Errorf("want the path without its owner, got %q", got)
+	}
+}
