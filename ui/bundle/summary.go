@@ -19,8 +19,8 @@ const mostDeeds = 6
 func (b *bundle) summary() string {
 	all := b.incidents()
 	if len(all) == 0 && b.unreadLogs != nil {
-		return fmt.Sprintf("No incident was seen from %s on. Not all error logs could be read, so one may be missing.\n\n",
-			b.clock(b.firstSnapshot))
+		return "No incident was seen from " + b.clock(b.firstSnapshot) + " on. " +
+			"Not all error logs could be read, so one may be missing.\n\n"
 	}
 	if len(all) == 0 {
 		return "The error logs and the recording show no incident in this period.\n\n"
@@ -192,5 +192,8 @@ func (b *bundle) lossesOf(x *incident) string {
 	if len(parts) == 0 && x.mainTrouble().fault == timeline.FaultSplit {
 		return "unknown. The side that is given up loses what it wrote meanwhile, and no count is on record."
 	}
-	return cmp.Or(strings.Join(parts, "; "), "unknown. No loss is on record, which does not prove that there was none") + "."
+	if len(parts) == 0 {
+		return "unknown. No loss is on record, which does not prove that there was none."
+	}
+	return strings.Join(parts, "; ") + "."
 }
