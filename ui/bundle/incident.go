@@ -92,7 +92,7 @@ func (b *bundle) troubleOf(f *model.Finding, s *model.Snapshot) trouble {
 	if slices.Contains(stopsWrites, f.Rule) {
 		t.fault = timeline.FaultOutage
 	}
-	t.slows = t.fault == 0 && strings.HasPrefix(f.Rule, "flow-control")
+	t.slows = t.fault == 0 && f.Rule == "flow-control"
 	return t
 }
 
@@ -116,7 +116,8 @@ func (b *bundle) incidents() (all []incident) {
 	troubles := slices.Clone(b.troubles)
 	for i := range b.account.Interruptions {
 		t := b.loggedTrouble(&b.account.Interruptions[i])
-		if t.ended.After(b.From) && !t.began.After(b.To) && !(t.vagueEnd && t.began.Before(b.From)) {
+		overlaps, mayBeOlder := t.ended.After(b.From) && !t.began.After(b.To), t.vagueEnd && t.began.Before(b.From)
+		if overlaps && !mayBeOlder {
 			troubles = append(troubles, t)
 		}
 	}

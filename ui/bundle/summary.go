@@ -23,7 +23,7 @@ func (b *bundle) summary() string {
 			"Not all error logs could be read, so one may be missing.\n\n"
 	}
 	if len(all) == 0 {
-		return "The error logs and the recording show no incident in this period.\n\n"
+		return "No incident is on record for this period.\n\n"
 	}
 	var out strings.Builder
 	for i := range all {
