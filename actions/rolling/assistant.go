@@ -344,7 +344,7 @@ func (a *Assistant) begin() error {
 		}
 		o.Index.Before = a.watch.timing
 	} else {
-		o.Changes = o.forecastSettings(a.Runner.Latest(), a.currentView().Readings).Changes
+		o.Changes = o.forecastSettings(a.Runner.Latest(), a.viewReadings()).Changes
 	}
 	p, err := Begin(a.Audit, a.cluster(), *o, a.now())
 	if err != nil {

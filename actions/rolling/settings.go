@@ -48,9 +48,17 @@ func (o *Order) forecastSettings(s *model.Snapshot, readings []*inventory.Readin
 	return f
 }
 
+// viewReadings returns the readings that the current move rests on, even if they are due to be read again.
+func (a *Assistant) viewReadings() []*inventory.Reading {
+	if a.view == nil {
+		return nil
+	}
+	return a.view.Readings
+}
+
 // describeSettings adds to the first question what the restarts change.
 func (a *Assistant) describeSettings(out *steps.Move, s *model.Snapshot, o *Order) {
-	f := o.forecastSettings(s, a.currentView().Readings)
+	f := o.forecastSettings(s, a.viewReadings())
 	out.Lost, out.Will = append(f.Risks(), out.Lost...), append(f.Effects(), out.Will...)
 	if o.Setting != nil {
 		out.Will = slices.Insert(out.Will, 1, "Each node gets the value in "+settings.OwnFile+" just before its restart. "+

@@ -70,7 +70,7 @@ var keyNames = map[string]string{
 	"left": "Left", "right": "Right", "pgup": "PgUp", "pgdown": "PgDn", "home": "Home", "end": "End",
 	"ctrl+z": "Ctrl-Z", "space": "Space", "ctrl+c": "Ctrl-C", "ctrl+k": "Ctrl-K", "ctrl+x": "Ctrl-X",
 	"ctrl+d": "Ctrl-D", "ctrl+u": "Ctrl-U", "ctrl+f": "Ctrl-F", "ctrl+b": "Ctrl-B", "backspace": "Backspace",
-	"ctrl+l": "Ctrl-L", "ctrl+r": "Ctrl-R", "f5": "F5",
+	"ctrl+l": "Ctrl-L", "ctrl+r": "Ctrl-R", "f5": "F5", "delete": "Delete",
 }
 
 // KeyName returns the display name of a key.
