@@ -116,7 +116,7 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 	case a.watch.kept:
 		m.Title = "all nodes keep the index, but " + m.Title
 	default:
-		m.Kind, m.Question = steps.Ask, a.question("keep the index, or to drop it again", wordKeep, wordUndo)
+		m.Kind, m.Question = steps.Ask, a.question("keep the index", wordKeep, wordUndo)
 		m.Title = "The index is made, but " + m.Title
 	}
 }

@@ -60,11 +60,9 @@ func (a *Assistant) reorder(answer string) bool {
 func offerWaysOut(q *steps.Question, o *alter.Order) {
 	q.Answers = append(q.Answers, wordUndo)
 	if o.AtOnce {
-		q.Text = "try again, stop here, take the change back, or make it node by node"
 		q.Answers = append(q.Answers, wordNodeByNode)
 		return
 	}
-	q.Text = "try again, stop here, take the change back, or finish it on all nodes at once"
 	q.Answers = append(q.Answers, wordAtOnce)
 }
 
@@ -126,7 +124,7 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 		harmless := plan.HarmlessEffects()
 		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)
 		out.Means = "Node by node, " + priceByNode(writers, f)
-		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordNodeByNode)
+		out.Question.Text, out.Question.Answers = "start", append(out.Question.Answers, wordNodeByNode)
 		addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 		return
 	}
@@ -156,7 +154,7 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 			out.Lost = append(out.Lost, alter.AbortsCalls)
 		}
 		out.Means = humanize.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
-		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordAtOnce)
+		out.Question.Text, out.Question.Answers = "start", append(out.Question.Answers, wordAtOnce)
 	}
 	describeIndex(out, s, o)
 	a.view.describeReplicas(out, s)
@@ -193,8 +191,6 @@ func drainCutsCalls(s *model.Snapshot, o *Order, f *alter.AtOnce) bool {
 	cuts := func(b model.Balancer) bool { return b.Kind != model.BalancerProxySQL }
 	return f != nil && f.Called && o.Drain > 0 && slices.ContainsFunc(s.Balancers, cuts)
 }
-
-const seeOtherWay = "start, or to see the other plan"
 
 func priceByNode(writers []string, f *alter.AtOnce) string {
 	if writers == nil {

@@ -74,7 +74,7 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Kind, out.Means = steps.Ask, "The start failed because "+m.Attempt.String()
 		out.Lost = []string{"Unless something has changed, the start fails the same way, which may cost a full SST."}
 		out.Will = []string{m.Attempt.Cure(), "Continue once this is fixed. " + m.Node + " is then started again."}
-		out.Question = a.question("continue once it is fixed, or abort at this point", a.confirmWord(s), Abort)
+		out.Question = a.question("continue once it is fixed", a.confirmWord(s), Abort)
 		out.Question.Attempt = m.Attempt.ID
 	case !a.leads:
 		began := a.proc.At.Local().Format(time.DateTime)
@@ -84,7 +84,7 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		} else if a.ran {
 			out.Means = ""
 		}
-		out.Question = a.question("continue, or abort at this point", a.confirmWord(s), Abort)
+		out.Question = a.question("continue", a.confirmWord(s), Abort)
 		if o.Index != nil && m.Kind == Stopped {
 			offerWaysOut(out.Question, o.Index)
 		}
@@ -109,6 +109,7 @@ func (a *Assistant) showRefusal(out *steps.Move, m Move) {
 		out.Lost, out.Question = ask.Lost, ask.Question
 		if a.begun {
 			out.Question.Words, out.Question.Answers = "", append(out.Question.Answers, Abort)
+			out.Question.Text, out.Question.Does = "override the check", otherAnswers
 		}
 	case !a.begun:
 		out.Means = cmp.Or(out.Means, "Nothing was changed.")
@@ -157,7 +158,12 @@ func (a *Assistant) confirmWord(s *model.Snapshot) string {
 }
 
 func (a *Assistant) question(text string, answers ...string) *steps.Question {
-	return &steps.Question{Need: steps.NeedGo, Text: text, Answers: answers}
+	return &steps.Question{Need: steps.NeedGo, Text: text, Answers: answers, Does: otherAnswers}
+}
+
+// otherAnswers says what the words do that a question offers beside its own.
+var otherAnswers = map[string]string{
+	Abort: "stop here", wordUndo: "take the change back", wordAtOnce: "see that plan", wordNodeByNode: "see that plan",
 }
 
 // idOf returns the ID of the member that had a name when the order was given.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host/operations"
@@ -42,7 +43,7 @@ var copyTask = func() task {
 				return err
 			}
 		}
-		text := humanize.Join(w.copyText(), w.ownTables())
+		text := humanize.Join(w.copyText(true), w.ownTables())
 		w.leave(actions.LeftItem{Parts: []string{w.node.ID + w.copyPath()}, Text: text})
 		return nil
 	}
@@ -74,21 +75,29 @@ func nothingOutside(c *hostCase) actions.Check {
 	return actions.Require(true, text, "no option or link puts any outside the data directory")
 }
 
-func describeCopy(c *hostCase, p *actions.Plan) { p.AddEffect(c.copyText()) }
+func describeCopy(c *hostCase, p *actions.Plan) {
+	data := &c.state().Data.Value
+	p.AddEffect(c.copyText(data.Reusable != "" || data.Moved()))
+}
 
-// copyText says where the copy is, how large it is, and how it is removed.
-func (c *hostCase) copyText() string {
+// copyText says where the copy is, how large it is, and how it is removed. A copy is named when its step
+// starts, so the name of one that does not exist yet is a pattern.
+func (c *hostCase) copyText(exists bool) string {
 	bytes, measured, _ := dataSize(c.reading())
 	data := &c.state().Data.Value
 	place, removal := c.copyPath(), "rm -r"
+	words := "The copy of %s is in %s, and uses %s. Remove it later with %s."
+	if !exists {
+		place = strings.Replace(place, c.subject.stamp, "<time>", 1)
+		words = "The copy of %s will be in %s, and use %s. Remove it later with %s."
+	}
 	if data.Container != "" {
 		removal = "volume rm"
 	}
 	if len(data.Elsewhere) > 0 {
 		place += " and " + place + ".elsewhere"
 	}
-	text := fmt.Sprintf("The copy of %s is in %s, and uses %s. Remove it later with %s.",
-		c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
+	text := fmt.Sprintf(words, c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
 	if data.Moved() { // what is left says nothing about the size
 		text = "The data of " + c.node.Name + " is kept in " + place + ". Remove it later with rm -r."
 	}

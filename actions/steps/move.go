@@ -144,6 +144,8 @@ type Question struct {
 	Dead    bool     // for NeedWords: the phrase declares a member dead
 	Answers []string // what may be typed
 	Attempt string   // ID of the failed start that the answer is about, if any
+	// Does says what an answer does, for those that Text does not describe.
+	Does map[string]string
 }
 
 // Side is one of several Primary Components.

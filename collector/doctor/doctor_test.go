@@ -139,7 +139,7 @@ func TestNodesAreNamedOnlyWhereTheyDiffer(t *testing.T) {
 func matchGolden(t *testing.T, golden string, nodes []Node) {
 	t.Helper()
 	var got strings.Builder
-	if err := WriteText(&got, nodes, nil, 80); err != nil {
+	if err := WriteText(&got, nodes, nil, 80, true); err != nil {
 		t.Fatal(err)
 	}
 	if *update {

@@ -23,9 +23,10 @@ const (
 	altering  purpose = "To add indexes (with operate and report; can alter all tables)"
 )
 
-// WriteText writes the results for people. Prose is wrapped at width columns; lines to paste are not.
-func WriteText(w io.Writer, nodes, balancers []Node, width int) error {
-	p := &printer{width: width}
+// WriteText writes the results for people. Prose is wrapped at width columns; lines to paste are not. Without
+// details, what works is counted and what is optional is only named.
+func WriteText(w io.Writer, nodes, balancers []Node, width int, details bool) error {
+	p := &printer{width: width, details: details}
 	p.nodes(nodes)
 	for _, b := range balancers {
 		p.nodes([]Node{b})
@@ -38,7 +39,11 @@ func WriteText(w io.Writer, nodes, balancers []Node, width int) error {
 		verdict = "Monitoring needs more: see above."
 	}
 	p.prose("", verdict+" Nothing was changed.")
-	p.prose("", "--format json lists every check, and what each missing grant is for.")
+	more := "--details shows the rest, with the statements to paste."
+	if details {
+		more = "--format json lists every check, and what each missing grant is for."
+	}
+	p.prose("", more)
 	_, err := io.WriteString(w, p.String())
 	return err
 }
@@ -74,7 +79,8 @@ func (s shared[T]) where(all []Node) string {
 
 type printer struct {
 	strings.Builder
-	width int
+	width   int
+	details bool
 }
 
 func (p *printer) nodes(nodes []Node) {
@@ -83,16 +89,41 @@ func (p *printer) nodes(nodes []Node) {
 		names[i] = n.Name + " (" + n.Address + ")"
 	}
 	p.prose("", strings.Join(names, ", "))
+	if !p.details {
+		p.brief(nodes)
+		return
+	}
 	p.working(nodes)
 	p.gaps(nodes, Unknown)
 	p.gaps(nodes, Missing)
 	p.WriteByte('\n')
-	p.blocks(nodes)
+	p.blocks(nodes, watching, killing, operating, reporting, altering, tracing)
 	before := p.Len()
 	p.gaps(nodes, Optional)
 	if p.Len() > before {
 		p.WriteByte('\n')
 	}
+}
+
+// brief writes in full only what monitoring lacks.
+func (p *printer) brief(nodes []Node) {
+	if passed := Count(nodes, OK); passed > 0 {
+		p.prose(label(string(OK)), humanize.Count(passed, "check"))
+	}
+	p.gaps(nodes, Unknown)
+	p.gaps(nodes, Missing)
+	var absent []string
+	for _, c := range fold(nodes, Node.checks) {
+		if c.value.Status == Optional && c.value.purpose != watching {
+			name, _, _ := strings.Cut(strings.TrimSuffix(c.value.Text, " ON *.*"), ": ")
+			absent = lists.AppendNew(absent, name)
+		}
+	}
+	if absent != nil {
+		p.prose(label(string(Optional)), "lacks "+strings.Join(absent, "; "))
+	}
+	p.WriteByte('\n')
+	p.blocks(nodes, watching)
 }
 
 func (n Node) checks() []Check { return n.Checks }
@@ -115,9 +146,9 @@ func (p *printer) working(nodes []Node) {
 }
 
 // blocks writes the statements by purpose, the least first. Nodes of different versions may need different ones.
-func (p *printer) blocks(nodes []Node) {
+func (p *printer) blocks(nodes []Node, headings ...purpose) {
 	intro := "Still missing. Paste the blocks that you need on one node, as an administrator."
-	for _, heading := range []purpose{watching, killing, operating, reporting, altering, tracing} {
+	for _, heading := range headings {
 		for _, block := range fold(nodes, func(n Node) [][]string { return [][]string{n.statements(heading)} }) {
 			if len(block.value) == 0 {
 				continue

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -55,7 +56,7 @@ func (a *Ack) Covers(s *model.Snapshot, f *model.Finding) bool {
 }
 
 // Acknowledged returns the snapshot with acks applied. Acknowledged findings are marked, moved down and count one level
-// lower in the headline, but are never hidden.
+// lower in the headline, which counts them without naming them.
 func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	out, known := *s, 0
 	out.Findings = slices.Clone(s.Findings)
@@ -75,7 +76,7 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 		return s
 	}
 	slices.SortStableFunc(out.Findings, func(a, b model.Finding) int { return headlineRank(&a) - headlineRank(&b) })
-	out.Headline = verdictWithAcks(&out)
+	out.Headline = verdictWithAcks(&out, known)
 	return &out
 }
 
@@ -93,9 +94,8 @@ func headlineRank(f *model.Finding) int {
 }
 
 // verdictWithAcks returns the verdict when some findings are acknowledged.
-func verdictWithAcks(s *model.Snapshot) model.Headline {
-	lead := LeadOf(s.Findings)
-	h := model.Headline{Text: lead.Text(), Suffix: lead.Suffix}
+func verdictWithAcks(s *model.Snapshot, acked int) model.Headline {
+	var h model.Headline
 	for i := range s.Findings {
 		level := s.Findings[i].Level
 		if !s.Findings[i].Acknowledged.IsZero() && level > model.LevelNotice {
@@ -106,5 +106,11 @@ func verdictWithAcks(s *model.Snapshot) model.Headline {
 		}
 		h.Level = max(h.Level, level)
 	}
-	return atLeastTheState(s, h)
+	if lead := LeadOf(s.Findings); lead.Finding != nil {
+		h.Text, h.Suffix = lead.Text(), lead.Suffix
+		return atLeastTheState(s, h)
+	}
+	h.Level = atLeastTheState(s, h).Level
+	h.Text = fmt.Sprintf("%s (%d acknowledged)", headline(s).Text, acked)
+	return h
 }

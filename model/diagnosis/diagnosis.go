@@ -203,7 +203,7 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 	if !x.confirmed && x.shown >= max(r.Confirm, 1) {
 		x.confirmed = true
 	}
-	if x.confirmed && !x.announced && !f.Silenced() && !d.covered(x) {
+	if x.confirmed && !x.announced && !f.Silenced() && !isHealthOnly(f) && !d.covered(x) {
 		x.announced = true
 		d.emit(model.Event{At: now, Kind: model.EventFinding, Level: f.Level, Text: f.Title, Nodes: f.Nodes, Rule: f.Rule})
 	}
@@ -329,8 +329,8 @@ func Verdict(s *model.Snapshot) model.Headline {
 		// An unconfirmed problem is at most a warning.
 		h := withLateLists(s, heardState(s))
 		h.Level = min(h.Level, model.LevelWarning)
-		if len(s.Findings) > 0 {
-			h.Text += " (+" + countByLevel(s.Findings) + ")"
+		if counted := forVerdict(s.Findings); len(counted) > 0 {
+			h.Text += " (+" + countByLevel(counted) + ")"
 		}
 		return h
 	}

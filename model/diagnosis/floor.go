@@ -57,11 +57,7 @@ func AwaitsData(s *model.Snapshot, n *model.Node) bool {
 
 // Milder reports whether the verdict is worse than its leading finding counts, and so starts with the state of the nodes.
 func (l Lead) Milder(than model.Headline) bool {
-	level := l.Finding.Level
-	if !l.Finding.Acknowledged.IsZero() && level > model.LevelNotice {
-		level--
-	}
-	return than.Level > level && than.Suffix == ""
+	return than.Level > l.Finding.Level && than.Suffix == ""
 }
 
 // withLateLists ends an OK while the clients of a node are known only from an old process list, or from none.

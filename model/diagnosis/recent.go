@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -35,7 +36,7 @@ var recentRules = rule.Table([]rule.Rule{
 	{
 		ID: "logs-unusual", Level: model.LevelNotice, Kind: model.KindStanding, Source: "the error log",
 		Reads: []string{"error-log"},
-		Find:  findUnusual, LooksBack: true,
+		Find:  findUnusual, LooksBack: true, HealthOnly: true,
 	},
 	{
 		ID: "commits-stalled", Level: model.LevelNotice, Kind: model.KindForecast, Source: "wsrep_evs_repl_latency",
@@ -145,6 +146,9 @@ func findUnusual(v *rule.View) (found []model.Finding) {
 		if t.IsError {
 			return t.Count * flood
 		}
+		if isClosedConnection(t.Line) {
+			return 0
+		}
 		return t.Count
 	}
 	for _, id := range byNode.Keys {
@@ -172,6 +176,13 @@ func findUnusual(v *rule.View) (found []model.Finding) {
 		found = append(found, f)
 	}
 	return found
+}
+
+// isClosedConnection reports whether a line says only that a client has left, was idle or was killed. A pool that closes
+// leaves many, and so do a drain and a kill. If clients suffer from it, the rule connections-cut says so.
+func isClosedConnection(line string) bool {
+	closed := strings.Contains(line, "reading communication packets") || strings.Contains(strings.ToLower(line), "killed)")
+	return closed && strings.Contains(line, "Aborted connection")
 }
 
 func quoteUnusual(v *rule.View, t *model.Trouble) string {

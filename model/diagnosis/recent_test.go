@@ -143,3 +143,18 @@ func TestAGuessQuotesWhatItsNodeHasJustLogged(t *testing.T) {
 		}
 	}
 }
+
+func TestAClosedPoolAndOurKillsAreFindingsButNotInTheVerdict(t *testing.T) {
+	for _, reason := range []string{"Got an error reading communication packets", "KILLED"} {
+		s := &model.Snapshot{At: modeltest.HealthyStart, Nodes: modeltest.Healthy(0)}
+		s.Troubles = []model.Trouble{{
+			Node: s.Nodes[0].ID, Kind: model.TroubleUnusual, At: s.At, Count: 200,
+			Line: "Aborted connection 7 to db: 'shop' user: 'app' host: '192.0.2.7' (" + reason + ")",
+		}}
+		galera.Complete(s)
+		NewDiagnosis().Next(s)
+		if findingOf(s, "logs-unusual") == nil || s.Headline != headline(s) {
+			t.Errorf("%s: want a finding, and only the state in the verdict, got %+v", reason, s.Headline)
+		}
+	}
+}

@@ -19,7 +19,7 @@ type Column struct {
 	// Exactly one of text, derived and value is set. derived returns the texts that follow from a statement, of which one
 	// must match. For numeric columns, expects describes a valid operand and parse parses it.
 	derived func(form string) []string
-	text    func(*threads.Thread, *Lens) string
+	text    func(*threads.Thread, lens) string
 	value   func(*threads.Thread) model.Real
 	expects string
 	parse   func(string) (float64, bool)
@@ -37,7 +37,7 @@ const (
 	wantsBytes = "a size such as 4096, 64K or 1.5G"
 )
 
-func textTerm(name, about string, text func(*threads.Thread, *Lens) string) Column {
+func textTerm(name, about string, text func(*threads.Thread, lens) string) Column {
 	return Column{Name: name, About: about, text: text}
 }
 
@@ -54,12 +54,12 @@ func countTerm(name, about string, value func(*threads.Thread) model.Real) Colum
 func realOf(n model.Num) model.Real { return model.Real{V: float64(n.V), Known: n.Known} }
 
 var allColumns = []Column{
-	textTerm("node", "node name", func(t *threads.Thread, _ *Lens) string { return t.Node.Name }),
+	textTerm("node", "node name", func(t *threads.Thread, _ lens) string { return t.Node.Name }),
 	countTerm("id", "thread ID on its node", func(t *threads.Thread) model.Real { return model.R(float64(t.ID)) }),
-	textTerm("user", "account name", func(t *threads.Thread, l *Lens) string { return l.user(t.User) }),
-	textTerm("host", "client host", func(t *threads.Thread, l *Lens) string { return l.host(t.Host) }),
-	textTerm("db", "default database", func(t *threads.Thread, _ *Lens) string { return t.DB }),
-	textTerm("command", "Query, Sleep, Execute, ...", func(t *threads.Thread, _ *Lens) string { return t.Command }),
+	textTerm("user", "account name", func(t *threads.Thread, _ lens) string { return t.User }),
+	textTerm("host", "client host", func(t *threads.Thread, _ lens) string { return t.Host }),
+	textTerm("db", "default database", func(t *threads.Thread, _ lens) string { return t.DB }),
+	textTerm("command", "Query, Sleep, Execute, ...", func(t *threads.Thread, _ lens) string { return t.Command }),
 	timeTerm("time", "time in this command", func(t *threads.Thread) model.Real { return model.R(t.Time.Seconds()) }),
 	timeTerm("trx", "age of the open transaction", (*threads.Thread).TrxAge),
 	countTerm("rows", "rows changed by the open transaction", func(t *threads.Thread) model.Real { return realOf(t.Changed()) }),
@@ -73,9 +73,9 @@ var allColumns = []Column{
 	countTerm("progress", "percent of the current stage", func(t *threads.Thread) model.Real { return t.Progress }),
 	countTerm("blocks", "threads waiting for it", blocks),
 	countTerm("blocker", "the thread it waits for", blocker),
-	textTerm("state", "what the thread is doing", func(t *threads.Thread, l *Lens) string { return l.state(t.State) }),
-	textTerm("wsrep", "its stage in replication", func(t *threads.Thread, _ *Lens) string { return t.Phase().String() }),
-	textTerm("query", "the statement", func(t *threads.Thread, l *Lens) string { return l.query(t.Statement()) }),
+	textTerm("state", "what the thread is doing", func(t *threads.Thread, _ lens) string { return t.State }),
+	textTerm("wsrep", "its stage in replication", func(t *threads.Thread, _ lens) string { return t.Phase().String() }),
+	textTerm("query", "the statement", func(t *threads.Thread, l lens) string { return l(t.Statement()) }),
 	{
 		Name: "shape", About: "the statement without its values",
 		derived: func(form string) []string { return []string{form} },

@@ -36,34 +36,20 @@ type term struct {
 	value  float64
 }
 
-// Lens transforms a thread's text before a filter sees it, so that redacted values cannot be found by guessing. A nil
-// function leaves the text unchanged.
-type Lens struct{ User, Host, State, Query func(string) string }
+// A lens turns a thread's statement into the text that a condition sees.
+type lens func(statement string) string
 
-func (l *Lens) user(text string) string  { return through(l.User, text) }
-func (l *Lens) host(text string) string  { return through(l.Host, text) }
-func (l *Lens) state(text string) string { return through(l.State, text) }
-func (l *Lens) query(text string) string { return through(l.Query, text) }
+func asRead(statement string) string { return statement }
 
-func through(see func(string) string, text string) string {
-	if see == nil {
-		return text
-	}
-	return see(text)
-}
-
-var identityLens Lens
+func midWord(start string) string { return strings.TrimSuffix(start, "…") + "_" }
 
 // Match reports whether a thread meets all conditions. A condition on an unknown value fails even if negated.
-func (t *Filter) Match(of *threads.Thread) bool { return t.MatchThrough(of, &identityLens) }
-
-// MatchThrough is like Match but sees the thread through l.
-func (t *Filter) MatchThrough(of *threads.Thread, l *Lens) bool {
+func (t *Filter) Match(of *threads.Thread) bool {
 	if t == nil {
 		return true
 	}
 	for i := range t.terms {
-		if !t.terms[i].match(of, l) {
+		if !t.terms[i].match(of, asRead) {
 			return false
 		}
 	}
@@ -79,7 +65,6 @@ func (t *Filter) Certain(of *threads.Thread) bool {
 var (
 	looksAtEnd   = regexp.MustCompile(`\$|\\z`)
 	looksAtStart = regexp.MustCompile(`^\^([\w ]{1,60}|\([\w |]{1,60}\))$`)
-	midWord      = Lens{Query: func(start string) string { return strings.TrimSuffix(start, "…") + "_" }}
 )
 
 // needsEnd reports whether the rest of a statement could undo the condition's match.
@@ -94,13 +79,13 @@ func (c *term) needsEnd(of *threads.Thread) bool {
 	case c.invert:
 		return !looksAtStart.MatchString(c.text) || len(of.Query) < 2*len(c.text)
 	}
-	return looksAtEnd.MatchString(c.text) || !c.match(of, &midWord)
+	return looksAtEnd.MatchString(c.text) || !c.match(of, midWord)
 }
 
 // Empty reports whether every thread matches.
 func (t *Filter) Empty() bool { return t == nil || len(t.terms) == 0 }
 
-func (c *term) match(t *threads.Thread, l *Lens) bool {
+func (c *term) match(t *threads.Thread, l lens) bool {
 	switch {
 	case c.column == nil:
 		return c.matchAnyColumn(t, l) != c.invert
@@ -108,7 +93,7 @@ func (c *term) match(t *threads.Thread, l *Lens) bool {
 		v := c.column.value(t)
 		return v.Known && comparisons[c.op](v.V, c.value) != c.invert
 	case c.column.derived != nil:
-		return slices.ContainsFunc(c.column.derived(formOf(l.query(t.Statement()))), c.matchText) != c.invert
+		return slices.ContainsFunc(c.column.derived(formOf(l(t.Statement()))), c.matchText) != c.invert
 	}
 	return c.matchText(c.column.text(t, l)) != c.invert
 }
@@ -116,7 +101,7 @@ func (c *term) match(t *threads.Thread, l *Lens) bool {
 var scratch = sync.Pool{New: func() any { b := make([]byte, 0, 2048); return &b }}
 
 // matchAnyColumn searches all text columns as one line, so an expression can span columns.
-func (c *term) matchAnyColumn(t *threads.Thread, l *Lens) bool {
+func (c *term) matchAnyColumn(t *threads.Thread, l lens) bool {
 	buf, _ := scratch.Get().(*[]byte)
 	defer scratch.Put(buf)
 	b := (*buf)[:0]

@@ -77,19 +77,6 @@ func TestAThreadWithoutATransactionChangedNoRowsOnlyWhenThatIsKnown(t *testing.T
 	}
 }
 
-func TestALensHidesWhatAFilterCouldGuess(t *testing.T) {
-	lens := &Lens{Query: func(string) string { return "SELECT ?" }, User: func(string) string { return "user-1" }}
-	for text, want := range map[string]bool{"two": false, `query:two`: false, "shop_app": false, "user=user-1": true, "select": true} {
-		f, err := Parse(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if f.MatchThrough(session(), lens) != want {
-			t.Errorf("%s: not %v", text, want)
-		}
-	}
-}
-
 func TestParseErrorsGiveCauseAndPosition(t *testing.T) {
 	for text, want := range map[string]string{
 		"user:shop time>abc": `column 16: time needs a duration such as 5, 90s or 2m; got "abc"`,

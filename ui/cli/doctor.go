@@ -18,8 +18,8 @@ import (
 )
 
 const doctorHelp = `doctor says what works and what is missing: login, TLS, privileges, plugins, performance_schema, host access and
-sudoers. It prints one block of statements to paste for each purpose: to watch, to kill, to operate, to report. Nodes are
-named, in brackets, only where they differ. It changes nothing.
+sudoers. It prints the statements that monitoring needs, and with --details those to kill, to operate and to report.
+Nodes are named, in brackets, only where they differ. It changes nothing.
 
 It exits 0 if watching lacks nothing, 1 if something is missing, 3 if something could not be examined.`
 
@@ -31,14 +31,17 @@ type examined struct {
 
 func (e examined) all() []doctor.Node { return slices.Concat(e.Nodes, e.Balancers) }
 
-var doctorFormats = map[string]func(io.Writer, examined) error{
-	"text": func(w io.Writer, e examined) error { return doctor.WriteText(w, e.Nodes, e.Balancers, proseWidth(w)) },
-	"json": func(w io.Writer, e examined) error { return json.NewEncoder(w).Encode(e) },
+func (e examined) write(w io.Writer, format string, details bool) error {
+	if format == "json" {
+		return json.NewEncoder(w).Encode(e)
+	}
+	return doctor.WriteText(w, e.Nodes, e.Balancers, proseWidth(w), details)
 }
 
 func newDoctorCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
 	var format, installOn string
+	var details bool
 	c := &cobra.Command{
 		Use:     "doctor [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Say what galeratop lacks on each node, and how to add it",
@@ -50,7 +53,7 @@ func newDoctorCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 		if installOn != "" {
 			return printInstaller(ctx, std, res, sessions, f, installOn)
 		}
-		nodes, err := runDoctor(ctx, std, res, sessions, f, format)
+		nodes, err := runDoctor(ctx, std, res, sessions, f, format, details)
 		switch {
 		case err != nil:
 			return &exitError{exitUnknown, err}
@@ -64,12 +67,14 @@ func newDoctorCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
 	formatFlag(c, &format, "text", "text", "json")
+	c.Flags().BoolVar(&details, "details", false, "also show what works, and how to add what is optional")
 	c.Flags().StringVar(&installOn, "sudoers", "", "print a script that sets up sudo, of any version, on this `node`")
 	return c
 }
 
 func runDoctor(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, format string,
+	details bool,
 ) ([]doctor.Node, error) {
 	t, err := res.target(ctx, f)
 	if err != nil {
@@ -91,7 +96,7 @@ func runDoctor(
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return result.all(), doctorFormats[format](std.out, result)
+	return result.all(), result.write(std.out, format, details)
 }
 
 // printInstaller prints the script that gives galeratop's account its commands on a node's host.

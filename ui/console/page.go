@@ -3,6 +3,7 @@ package console
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -99,9 +100,22 @@ func (p *Page) Item(label *draw.Line, st draw.Style, text string) *Page {
 
 // Verbatim is like Item for a statement or a command: it is not redacted, uses the full width and keeps white space.
 func (p *Page) Verbatim(label *draw.Line, st draw.Style, text string) *Page {
+	return p.verbatim(label, st, text, nil)
+}
+
+// Command is Verbatim for what we run or advise. It can be copied as it stands, even if it takes several lines.
+func (p *Page) Command(label *draw.Line, st draw.Style, text string) *Page {
+	commands := humanize.Commands(text)
+	if len(commands) > 0 && commands[0].From == 0 {
+		commands = []humanize.Command{{To: len(text), Shell: commands[0].Shell}}
+	}
+	return p.verbatim(label, st, text, commands)
+}
+
+func (p *Page) verbatim(label *draw.Line, st draw.Style, text string, commands []humanize.Command) *Page {
 	left := draw.Drawn(label.String())
 	room := p.Width - left.Width() - 1
-	lines := draw.Wrap(text, room, 0)
+	lines := draw.WrapCommands(text, commands, room)
 	for i := range lines {
 		lines[i] = p.e.Line(room).Put(st, lines[i]).String()
 	}

@@ -16,7 +16,7 @@ const maxProseWidth = 96
 
 // Prose wraps text, capping the width for readability.
 func Prose(text string, width int) []string {
-	lines := draw.Wrap(strings.TrimSpace(text), min(width, maxProseWidth), 0)
+	lines := draw.WrapProse(text, min(width, maxProseWidth))
 	for i := range lines {
 		lines[i] = strings.TrimSpace(lines[i])
 	}

@@ -160,7 +160,7 @@ func addLine(e *console.Env, p *console.Page, line *form.Line) {
 	case form.Effect:
 		p.Bullets(e.St.Text, line.Text)
 	case form.Command:
-		p.Verbatim(label(e.St.Accent), e.St.Text, stepText(e, line.Step))
+		p.Command(label(e.St.Accent), e.St.Text, stepText(e, line.Step))
 		if line.Step.About != "" { // one line is enough to recognise a statement
 			p.Add(e.Line(p.Width).To(labelWidth+2).Put(e.St.Dim, e.RedactPlan(line.Step.About)).String())
 		}

@@ -70,8 +70,8 @@ func KillKeys(s *console.Console) []console.Action {
 	return keys
 }
 
-// killMatching proposes the filter as a selector. Where that would mean more than the list shows, as in an open group
-// or with the aliases of privacy mode, it proposes the listed threads.
+// killMatching proposes the filter as a selector. Where that would mean more than the list shows, as in an open group,
+// and in privacy mode, which hides filters, it proposes the listed threads.
 func killMatching(s *console.Console, m ThreadMatcher) {
 	listed, filter := certain(m), m.Filtered().Terms
 	rows := rowsByKey(s.Snap, listed)

@@ -48,7 +48,7 @@ func (k Kit) Text(st Style, text string, width int) Block {
 		return Block{}
 	}
 	return k.cached(layout{kind: layoutText, content: text, Frame: Frame{Style: st, Width: width}}, func() string {
-		lines := Wrap(strings.TrimSpace(text), width, 0)
+		lines := WrapProse(text, width)
 		for i, line := range lines {
 			lines[i] = k.Line(width).Put(st, strings.TrimSpace(line)).String()
 		}

@@ -1,6 +1,9 @@
 package draw
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Fact is one line of a section: a name, a value and its style.
 type Fact struct {
@@ -57,9 +60,17 @@ func (s *Section) Lines(k Kit, width int) []string {
 
 // Wrap splits text into at most limit lines (0: unlimited) of width cells, at spaces where possible. A word that fits
 // on a line is never split: half a seqno reads as a different one.
-func Wrap(text string, width, limit int) []string {
+func Wrap(text string, width, limit int) []string { return wrap(text, width, limit, nil) }
+
+// wrap also keeps together the parts of text that whole gives by their first byte and their end.
+func wrap(text string, width, limit int, whole [][]int) []string {
 	width = max(width, 1)
 	var lines []string
+	done := 0
+	mayBreak := func(at int) bool {
+		inside := func(part []int) bool { return part[0] < done+at && done+at < part[1] }
+		return !inNumber(text, at) && !slices.ContainsFunc(whole, inside)
+	}
 	for Wider(text, width) {
 		if limit > 0 && len(lines) == limit-1 {
 			break
@@ -70,7 +81,7 @@ func Wrap(text string, width, limit int) []string {
 			if at+w > width {
 				break
 			}
-			if text[cut] == ' ' || text[cut] == ',' || text[cut] == ';' {
+			if strings.IndexByte(" ,;", text[cut]) >= 0 && mayBreak(cut+1) {
 				blank = cut + 1
 			}
 			cut, at = cut+size, at+w
@@ -78,11 +89,24 @@ func Wrap(text string, width, limit int) []string {
 		if blank > cut/2 || blank > 0 && !Wider(firstWord(text[blank:]), width) {
 			cut = blank
 		}
+		for before := cut; before > 0; before-- {
+			if mayBreak(before) {
+				cut = before
+				break
+			}
+		}
 		cut = max(cut, 1)
 		lines = append(lines, text[:cut])
-		text = text[cut:]
+		text, done = text[cut:], done+cut
 	}
 	return append(lines, text)
+}
+
+// inNumber reports whether a break before text[at] would split a number, such as 32,767 or 0.5.
+func inNumber(text string, at int) bool {
+	digit := func(i int) bool { return i >= 0 && i < len(text) && text[i] >= '0' && text[i] <= '9' }
+	joins := func(i int) bool { return digit(i-1) && digit(i+1) && (text[i] == ',' || text[i] == '.') }
+	return (digit(at-1) && digit(at)) || joins(at-1) || joins(at)
 }
 
 func firstWord(text string) string {

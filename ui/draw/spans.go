@@ -53,12 +53,13 @@ func (k Kit) Sentence(st Style, text string, spans []Span, width int) Block {
 		return k.Text(st, text, width)
 	}
 	return k.cached(layout{kind: layoutText, content: text, Frame: Frame{Note: fmt.Sprint(spans), Style: st, Width: width}}, func() string {
-		lines := Wrap(strings.TrimSpace(text), width, 0)
+		lines := WrapProse(text, width)
 		done := 0
 		for i, line := range lines {
 			line = strings.TrimSpace(line)
-			at := done + strings.Index(text[done:], line)
-			lines[i], done = k.Line(width).spansFrom(at, st, line, spans, width).String(), at+len(line)
+			own := strings.TrimSuffix(line, " "+continued)
+			at := done + strings.Index(text[done:], own)
+			lines[i], done = k.Line(width).spansFrom(at, st, line, spans, width).String(), at+len(own)
 		}
 		return strings.Join(lines, "\n")
 	})

@@ -26,9 +26,9 @@ func (m *mode) pressInSearch(s *console.Console, k tea.KeyPressMsg) {
 			return
 		}
 		m.cursor = m.origin
-		i := m.findMatch(&s.Env, m.origin, -1)
+		i := m.findMatch(m.origin, -1)
 		if i < 0 {
-			i = m.findMatch(&s.Env, following, -1)
+			i = m.findMatch(following, -1)
 		}
 		m.missed = i < 0 && len(m.Text) > 0
 		if i >= 0 {
@@ -42,23 +42,22 @@ func (m *mode) goToMatch(s *console.Console, step int) {
 		m.goToMark(s, step)
 		return
 	}
-	if i := m.findMatch(&s.Env, m.cursor, step); i >= 0 {
+	if i := m.findMatch(m.cursor, step); i >= 0 {
 		m.goTo(i)
 		return
 	}
 	s.Notify("no " + direction(step) + " line matches")
 }
 
-// findMatch finds only what the screen shows. Masking is slow, so that is left to the lines which match without it.
-func (m *mode) findMatch(e *console.Env, from, step int) int {
+// findMatch searches the real text, also in privacy mode.
+func (m *mode) findMatch(from, step int) int {
 	wanted := lower(string(m.Text))
 	if wanted == "" {
 		return -1
 	}
 	return m.find(from, step, func(i int) bool {
 		l := &m.lines[i]
-		has := func(text string) bool { return strings.Contains(lower(levelTags[l.Level]+text+" "+l.meaning), wanted) }
-		return m.visible(i) && has(l.Text) && has(shownText(e, l))
+		return m.visible(i) && strings.Contains(lower(levelTags[l.Level]+l.Text+" "+l.meaning), wanted)
 	})
 }
 

@@ -103,7 +103,7 @@ func configCellAbout(i int) string {
 	if i > 0 {
 		return ""
 	}
-	return "the running value; coloured: differs from most nodes; * set at runtime; ? not read"
+	return "the running value; coloured: differs from most nodes; * a restart may change it; ? not read"
 }
 
 // configSign returns the row's severity marker.

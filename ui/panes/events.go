@@ -39,7 +39,7 @@ func NewEvents(e *console.Env) console.Pane {
 		Ordered: true,
 		Key:     eventKey,
 		Text: func(v *eventRow) string {
-			words := []string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), e.RedactEvent(&v.Event)}
+			words := []string{eventTime(e, &v.Event), string(v.Kind), v.Level.String(), eventNodes(e, &v.Event), v.Text}
 			return strings.Join(words, " ")
 		},
 	}

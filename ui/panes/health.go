@@ -53,7 +53,7 @@ func NewHealth(e *console.Env) console.Pane {
 			return table.RowKey{Node: r.source + " " + r.Cluster + " " + report.Key(&r.Finding)}
 		},
 		Text: func(r *healthRow) string {
-			return r.LevelName() + " " + r.source + " " + report.NameOf(r.Rule) + " " + e.Redact(r.Title)
+			return r.LevelName() + " " + r.source + " " + report.NameOf(r.Rule) + " " + r.Title
 		},
 		Hide: p.folded,
 		Columns: []table.Column[healthRow]{
@@ -247,7 +247,7 @@ func (p *health) preview(f *healthRow, title string, width, height int) []string
 		page.Item(e.Mark(e.St.Key, strconv.Itoa(i+1)+"."), e.St.Text, do)
 	}
 	if f.SQL != "" {
-		page.Verbatim(e.Line(4), e.St.Key, f.SQL).Words(e.St.Dim, f.Cost)
+		page.Command(e.Line(4), e.St.Key, f.SQL).Words(e.St.Dim, f.Cost)
 	}
 	if f.values && e.Privacy && len(f.Evidence) > 0 {
 		page.Note(e.St.Dim, "Privacy hides the rows.")

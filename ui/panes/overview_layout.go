@@ -12,11 +12,12 @@ import (
 const (
 	cardsFrom    = 26 // of the pane, in a terminal of 30 lines: the topology has room for its cards
 	cardLines    = 7
-	routeLines   = 3 // above the cards: writes, reads and one kind of trouble
-	summaryLines = 2 // the most for the balancers' routes on a low screen
-	queryLines   = 5 // the least for the lists of statements: headings and three rows
-	listLines    = 9 // charts leave them at least this
-	shortLines   = 3 // the least in which groups of short statements are worth listing
+	routeLines   = 3  // above the cards: writes, reads and one kind of trouble
+	summaryLines = 2  // the most for the balancers' routes on a low screen
+	queryLines   = 5  // the least for the lists of statements: headings and three rows
+	listLines    = 9  // charts leave them at least this
+	shortLines   = 3  // the least in which groups of short statements are worth listing
+	steadyLines  = 18 // with so many below the nodes, each list keeps its usual rows even while they are empty
 	maxNodeRows  = manyNodes + 1
 )
 
@@ -25,13 +26,17 @@ const (
 func (o *Overview) View(width, height int) []string {
 	lines := slices.Clone(topologyLines(o.e, width, o.topologyHeight(height)))
 	nodes := min(len(o.nodes.Rows), manyNodes) + 2
-	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
 	lists := max(listLines, height/3)
 	if anySample(o.e.Snap) {
 		room := min(height-len(lines)-nodes-lists, max(height/4, minChart+3))
 		lines = append(lines, chartLines(o.e, width, room)...)
 	}
 	lines = o.appendNodes(lines, width, height)
+	o.longRoom.least, o.shortRoom.least = 0, 0
+	if left := height - len(lines); left >= steadyLines {
+		o.longRoom.least, o.shortRoom.least = left/6, left/3
+	}
+	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
 	lines = o.appendLong(lines, long, width, height)
 	events := o.spare.events()
 	lines = o.appendShort(lines, width, height-eventsHeight(len(events), height-len(lines)))
@@ -105,6 +110,7 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 // reserve is the number of rows kept for a list. It grows at once, but a few spare rows are given up only after a delay,
 // and none while it is held, so the sections below rarely move.
 type reserve struct {
+	least int
 	kept  int
 	since time.Time // when they were last needed
 }
@@ -117,7 +123,7 @@ func (r *reserve) rows(needed int, now time.Time, held bool) int {
 	case !held:
 		r.kept = min(r.kept, needed+spare)
 	}
-	return r.kept
+	return max(r.kept, r.least)
 }
 
 // Graphs renders only the charts, for a screen that takes the place of the pane.

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions/alter"
+	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -157,6 +158,8 @@ func forReadOnly() interaction {
 func forTypedAnswer(q *steps.Question) interaction {
 	prompt := "Type " + q.Words + " and Enter:"
 	switch {
+	case form.Meanings(q) != "":
+		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter (" + form.Meanings(q) + "):"
 	case q.Need == steps.NeedGo:
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
 	case q.Need == steps.NeedSide:

@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/threadfilter"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -173,9 +172,8 @@ func NewBusyTable(e *console.Env) *table.Table[BusyRow] {
 		Key:     func(b *BusyRow) table.RowKey { return table.RowKey{Node: b.Node.ID, Thread: b.ID} },
 		Tie:     func(a, b *BusyRow) int { return cmp.Or(cmp.Compare(a.Place, b.Place), cmp.Compare(a.ID, b.ID)) },
 	}
-	lens := &threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	t.Match = func(f *table.Filter, b *BusyRow) bool {
-		return matchThread(e, f, &b.Thread, lens)
+		return matchThread(f, &b.Thread)
 	}
 	return t
 }

@@ -37,7 +37,11 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 	if !sameStatement(p.Statement, d.text()) {
 		note, look = "for an earlier statement", e.St.Warn
 	}
-	lines := []string{e.Rule(width, title, p.Source, note, look)}
+	source := p.Source
+	if p.Live && d.gone != "" {
+		source = "read while it ran"
+	}
+	lines := []string{e.Rule(width, title, source, note, look)}
 	if p.JSON != "" {
 		return append(lines, jsonLines(e, p.JSON, width)...)
 	}

@@ -35,7 +35,7 @@ func (d *detail) Body(s *console.Console, width, height int) []string {
 // head renders what the thread is doing and when that was read.
 func (d *detail) head(e *console.Env, width int) []string {
 	if d.example {
-		return []string{e.Rule(width, "Example from "+d.node.Name, "it has ended", "", "")}
+		return []string{e.Rule(width, "Example from "+d.node.Name, "one of its calls", "", "")}
 	}
 	p := &d.process
 	note, look := "", e.St.Dim

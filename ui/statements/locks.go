@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/threadfilter"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -22,7 +21,6 @@ type Locks struct {
 	Spare func(width, height int) []string
 
 	e     *console.Env
-	lens  threadfilter.Lens
 	trees []threads.Tree
 	// Numbers of waiting threads: in total, and matching the filter.
 	waiting, matching int
@@ -58,7 +56,7 @@ func (r *lockRow) root() bool { return len(r.lasts) == 0 }
 
 // NewLocks returns the Locks pane.
 func NewLocks(e *console.Env) *Locks {
-	p := &Locks{e: e, lens: threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}}
+	p := &Locks{e: e}
 	p.Of, p.List = "lock waits", &table.Table[lockRow]{
 		Columns: lockColumns(e),
 		Prefs:   e.PrefsFor("locks"),
@@ -85,7 +83,7 @@ func (p *Locks) Demand() model.Subject {
 func (p *Locks) ReadsTerms() {}
 
 func (p *Locks) treeMatches(f *table.Filter, b *threads.Branch) bool {
-	return matchThread(p.e, f, &b.Thread, &p.lens) ||
+	return matchThread(f, &b.Thread) ||
 		slices.ContainsFunc(b.Behind, func(c threads.Branch) bool { return p.treeMatches(f, &c) })
 }
 

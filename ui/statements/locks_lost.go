@@ -30,7 +30,7 @@ func (p *Locks) initLost() {
 		Match: func(f *table.Filter, r *deadlockRow) bool {
 			return slices.ContainsFunc(r.Parties, func(party model.DeadlockParty) bool {
 				process := &model.Process{ID: party.Thread, User: party.User, Host: party.Host, Query: party.Query}
-				return matchThread(p.e, f, &threads.Thread{Node: r.node, Process: process}, &p.lens)
+				return matchThread(f, &threads.Thread{Node: r.node, Process: process})
 			})
 		},
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/threadfilter"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -16,7 +15,6 @@ import (
 // Queries is the pane that lists the threads of all nodes.
 type Queries struct {
 	e       *console.Env
-	lens    threadfilter.Lens
 	List    *table.Table[threads.Thread]
 	Groups  *table.Table[group] // nil: not grouped
 	by      int                 // index into Groupings
@@ -50,11 +48,10 @@ var (
 func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e), colleagues: map[login]bool{}}
 	q.List.Columns = threadColumns(e, q.List.Ancestry, func() bool { return q.ShowIdle })
-	q.lens = threadfilter.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	q.copies = dialogs.AttachFolder(e, q.List, func(t *threads.Thread) *threads.Thread { return t }, DigestText)
 	q.List.Hide = func(t *threads.Thread) bool { return q.copies.Hides(t) || q.hides(t) }
 	q.List.Default, q.List.Foldable = q.first, q.foldRank
-	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return matchThread(e, f, t, &q.lens) }
+	q.List.Match = matchThread
 	return q
 }
 
@@ -199,7 +196,7 @@ func (q *Queries) tally() {
 	by := &Groupings[q.by]
 	for i := range q.List.All {
 		t := &q.List.All[i]
-		if q.isServerThread(t) && !q.ShowSystem || by.wide && t.Query == "" || !matchThread(q.e, q.List.Filter, t, &q.lens) {
+		if q.isServerThread(t) && !q.ShowSystem || by.wide && t.Query == "" || !matchThread(q.List.Filter, t) {
 			continue
 		}
 		q.grouper.add(q.groupOf(t), t)
@@ -487,14 +484,5 @@ func (q *Queries) End(last bool) {
 	q.rows().Pick(n - 1)
 }
 
-// matchThread reports whether t matches f. In privacy mode the filter sees only redacted text, or literals could be
-// found by guessing.
-func matchThread(e *console.Env, f *table.Filter, t *threads.Thread, seen *threadfilter.Lens) bool {
-	switch {
-	case f == nil || f.Terms == nil:
-		return true
-	case e.Privacy:
-		return f.Terms.MatchThrough(t, seen)
-	}
-	return f.Terms.Match(t)
-}
+// matchThread reports whether t matches f. Privacy changes what is shown, not what matches.
+func matchThread(f *table.Filter, t *threads.Thread) bool { return f == nil || f.Terms.Match(t) }

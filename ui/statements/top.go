@@ -1,6 +1,7 @@
 package statements
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,7 +50,7 @@ func newTop(e *console.Env) *top {
 		Key:     func(r *topRow) table.RowKey { return table.RowKey{Node: r.Key()} },
 		Tie:     func(a, b *topRow) int { return strings.Compare(a.Key(), b.Key()) },
 		Text: func(r *topRow) string {
-			return strings.Join([]string{p.Title(r), strings.Join(r.Schemas, " "), p.nodeShares(r), p.note(r)}, " ")
+			return strings.Join([]string{cmp.Or(r.Text, p.Title(r)), strings.Join(r.Schemas, " "), p.nodeShares(r), p.note(r)}, " ")
 		},
 	}
 	p.List.Default = p.List.CurrentOrFirst

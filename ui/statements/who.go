@@ -62,7 +62,7 @@ func newWho(e *console.Env, by topsql.By) *who {
 		Prefs:   e.PrefsFor("top " + by.String() + "s"),
 		Sort:    "share",
 		Key:     func(g *topsql.Group) table.RowKey { return table.RowKey{Node: g.Name + "\x00" + g.Table} },
-		Text:    func(g *topsql.Group) string { return whoName(e, by, g.Who) },
+		Text:    func(g *topsql.Group) string { return whoName(&console.Env{}, by, g.Who) }, // without privacy
 		Tie: func(a, b *topsql.Group) int {
 			return cmp.Or(cmp.Compare(b.All.Connections.V, a.All.Connections.V),
 				cmp.Compare(b.All.Rates[model.FigureRead].V, a.All.Rates[model.FigureRead].V),

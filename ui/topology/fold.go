@@ -109,7 +109,8 @@ func (c *Card) add(m Meter) {
 		have.Share, have.Value = model.Real{}, draw.Unknown
 	case m.Adds:
 		have.Share.V += m.Share.V
-		have.Value = draw.Percent(have.Share)
+		have.Rate.V += m.Rate.V
+		have.Value = perSecond(have.Rate)
 	case m.Share.V > have.Share.V:
 		*have = m
 	}

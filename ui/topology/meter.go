@@ -14,6 +14,7 @@ type Meter struct {
 	Label string
 	Share model.Real // 0..1; unknown if the value or its limit is
 	Value string
+	Rate  model.Real // what Value shows, if the meter adds up
 	Level model.Level
 	Adds  bool         // the shares of folded cards add up; otherwise the highest counts
 	Style draw.Style   // of its subject
@@ -43,9 +44,12 @@ var gauges = []gauge{
 		},
 	},
 	{
-		label: "writes", about: "its share of the cluster's write-sets in the last ten samples", galeraOnly: true, adds: true,
+		label: "writes", about: "write-sets a second; the bar is its share of the cluster's", galeraOnly: true, adds: true,
 		read: func(c *carder, n *model.Node) (model.Real, string) {
-			return c.shares[n.ID], draw.Percent(c.shares[n.ID])
+			if !c.shares[n.ID].Known {
+				return model.Real{}, draw.Unknown
+			}
+			return c.shares[n.ID], perSecond(n.Rates.Replicated)
 		},
 	},
 	{
@@ -100,6 +104,8 @@ func (g *gauge) style(st *draw.Styles) draw.Style {
 	return st.Graph
 }
 
+func perSecond(rate model.Real) string { return draw.Rate(rate) + "/s" }
+
 func hostKnown(n *model.Node) bool { return n.HostUsage().Cores.Known }
 
 func percentOf(share func(*model.Node) model.Real) func(*carder, *model.Node) (model.Real, string) {
@@ -137,6 +143,9 @@ func (c *carder) meters(n *model.Node) []Meter {
 		m := Meter{Label: g.label, Adds: g.adds, Brief: g.has != nil}
 		m.Style = g.style(c.e.St)
 		m.Share, m.Value = g.read(c, n)
+		if g.adds {
+			m.Rate = n.Rates.Replicated
+		}
 		if g.stacks {
 			m.Load, _ = threads.LoadOf(n)
 		}

@@ -98,6 +98,9 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		if nodes, code := labtest.Examine(t, "galeratop", all); code != 0 {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
 		}
+		if out := labtest.RunAs(t, "galeratop", all, "doctor").Out; strings.Count(out, "\n") > 24 {
+			t.Errorf("doctor prints more than 24 lines:\n%s", out)
+		}
 		labtest.Exec(t, one, "DROP USER galeratop", "UNINSTALL SONAME 'metadata_lock_info'")
 	})
 

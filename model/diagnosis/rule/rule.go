@@ -22,6 +22,9 @@ type Rule struct {
 	// LooksBack is true if its findings tell of the past, so that the end of a notice is no event.
 	LooksBack bool
 	Recover   bool // copied to its findings
+	// HealthOnly is true if its standing findings are usual in a healthy cluster. They are no event, and the verdict does
+	// not count them.
+	HealthOnly bool
 	// Covers lists less specific rules that are suppressed while this one has a finding.
 	Covers []string
 	// Causes makes the rule a symptom: what clients experience, whatever the reason. A finding of one of these rules

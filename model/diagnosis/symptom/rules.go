@@ -84,7 +84,7 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "stale-reads", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 2, Clear: 30,
-		Source: "documentation of wsrep_sync_wait", Find: findStaleReads,
+		Source: "documentation of wsrep_sync_wait", Find: findStaleReads, HealthOnly: true,
 	},
 	{
 		ID: "clients-unseen", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 1,

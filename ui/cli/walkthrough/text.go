@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -59,6 +60,7 @@ func (p *page) move(m *steps.Move) string {
 	}
 	p.alternative(m)
 	p.part("FAILED", m.Failed)
+	p.part("  type", form.Meanings(m.Question))
 	return p.text.String()
 }
 
@@ -158,7 +160,7 @@ func (p *page) part(label, text string) {
 	text = model.Printable(text, 2000)
 	line := fmt.Sprintf("%-*s", labelWidth, label)
 	used := len(line)
-	for word := range strings.FieldsSeq(text) {
+	for _, word := range humanize.Unbroken(text) {
 		if used > labelWidth && used+1+len(word) > width {
 			p.line(strings.TrimRight(line, " "))
 			line, used = strings.Repeat(" ", labelWidth), labelWidth
