@@ -126,7 +126,7 @@ func TestTheLogIsFollowedOnlyWhileItIsShown(t *testing.T) {
 	})
 }
 
-func TestTheLogIsSearchedAndCopiedAsPrivacyShowsIt(t *testing.T) {
+func TestTheLogIsSearchedAsItIsAndCopiedAsPrivacyShowsIt(t *testing.T) {
 	h := &loggingHost{text: logUntilView + logFromView}
 	watch(t, cluster(3), withTerminal(h.options()), 120, 20, func(s *screen) {
 		s.Tick(1).Press("L", "/", "STARTING", "Enter").Has("process 944").Lacks("process 812").Press("n").Has("process 812")
@@ -137,7 +137,7 @@ func TestTheLogIsSearchedAndCopiedAsPrivacyShowsIt(t *testing.T) {
 			strings.Contains(sent, "4111") {
 			t.Errorf("copied %q", sent)
 		}
-		s.Press("/", "alice").Has("no line matches")
+		s.Press("/", "alice").Lacks("no line matches", "192.0.2.7", "4111")
 	})
 }
 

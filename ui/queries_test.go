@@ -96,20 +96,20 @@ func TestQueriesAreUnknownWithoutAProcessList(t *testing.T) {
 	})
 }
 
-func TestHiddenLiteralsCannotBeFoundByFiltering(t *testing.T) {
+func TestAFilterMatchesHiddenLiterals(t *testing.T) {
 	watch(t, queue(3), console.Options{Privacy: true}, 160, 40, func(s *screen) {
-		s.Tick(2).Press("4").Lacks("2026-01-01", "b7c1").Press("/", "query:2026-01-01").Row(-1).Has("0 of 21 match")
+		s.Tick(2).Press("4").Lacks("2026-01-01", "b7c1").Press("/", "query:2026-01-01").Row(-1).Has("3 of 21 match")
 		s.Press("Esc", "/", "group.by").Row(-1).Has("3 of 21 match")
 	})
 }
 
 // Stored procedures can put arbitrary text into the thread state.
-func TestHiddenWordsOfAStateCannotBeFoundByFiltering(t *testing.T) {
-	for private, found := range map[bool]string{false: "3 of", true: "0 of"} {
+func TestAFilterMatchesAStateWithAndWithoutPrivacy(t *testing.T) {
+	for _, private := range []bool{false, true} {
 		w := queue(3).with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows[0].State = "import of 'Meier 9377'" })
 		for _, filter := range []string{"state:meier", "meier", "9377"} {
 			watch(t, w, console.Options{Privacy: private}, 160, 40, func(s *screen) {
-				s.Tick(2).Press("4", "/", filter).Row(-1).Has(found)
+				s.Tick(2).Press("4", "/", filter).Row(-1).Has("3 of")
 			})
 		}
 	}

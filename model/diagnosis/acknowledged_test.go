@@ -41,7 +41,9 @@ func TestAcknowledgedFindingsMoveDownButStayListed(t *testing.T) {
 		for i := range got.Findings {
 			order = append(order, got.Findings[i].Rule)
 		}
-		if h := got.Headline; h.Level != c.verdict.Level || h.Text != c.verdict.Text || h.Text != got.Findings[0].Title+h.Suffix || !slices.Equal(order, c.order) {
+		h := got.Headline
+		named, open := h.Text == got.Findings[0].Title+h.Suffix, got.Findings[0].Acknowledged.IsZero()
+		if h.Level != c.verdict.Level || h.Text != c.verdict.Text || named != open || !slices.Equal(order, c.order) {
 			t.Errorf("%+v %q, not %+v %q", got.Headline, order, c.verdict, c.order)
 		}
 	}
