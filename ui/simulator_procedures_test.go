@@ -275,9 +275,9 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, failing), shortWaits()).shows("3 of 3 nodes Synced")
 		s.Press(":", "rolling restart", "Enter").shows("is drained", "Type shop-prod").Press("shop-prod", "Enter")
 		s.showsWithin(time.Minute, "The start of", "Job for mariadb.service failed", "0 of 3 done",
-			"Type shop-prod or abort and Enter to continue")
+			"Type shop-prod or abort and Enter (shop-prod to continue")
 		mended.Store(true)
-		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter to continue")
+		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter (shop-prod to continue")
 		s.Press("abort", "Enter").shows("aborted;", "aborted before its end")
 	})
 }

@@ -30,6 +30,7 @@ type Overview struct {
 	spare   spare
 
 	longRoom, shortRoom reserve
+	steadyRows          int  // what each list keeps on a tall screen; 0 on others
 	many                bool // the node count has exceeded manyNodes
 }
 

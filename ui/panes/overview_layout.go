@@ -32,12 +32,12 @@ func (o *Overview) View(width, height int) []string {
 		lines = append(lines, chartLines(o.e, width, room)...)
 	}
 	lines = o.appendNodes(lines, width, height)
-	o.longRoom.least, o.shortRoom.least = 0, 0
+	o.steadyRows = 0
 	if left := height - len(lines); left >= steadyLines {
-		o.longRoom.least, o.shortRoom.least = left/6, left/3
+		o.steadyRows = left / 4
 	}
 	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
-	lines = o.appendLong(lines, long, width, height)
+	lines = o.appendLong(lines, max(long, o.steadyRows), width, height)
 	events := o.spare.events()
 	lines = o.appendShort(lines, width, height-eventsHeight(len(events), height-len(lines)))
 	return o.e.Fit(append(lines, o.spare.lines(events, width, height-len(lines))...), width, height)
@@ -98,6 +98,9 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 	if rows > 0 {
 		rows = o.shortRoom.rows(rows, o.e.Snap.At, o.groups.Selected)
 	}
+	if rows > 0 && o.steadyRows > 0 { // the rare ones change places all the time, and are a scroll away
+		rows = o.steadyRows
+	}
 	if rows == 0 || room < shortLines {
 		return o.groups.Append(lines, o.e.Kit, width, 0)
 	}
@@ -110,7 +113,6 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 // reserve is the number of rows kept for a list. It grows at once, but a few spare rows are given up only after a delay,
 // and none while it is held, so the sections below rarely move.
 type reserve struct {
-	least int
 	kept  int
 	since time.Time // when they were last needed
 }
@@ -123,7 +125,7 @@ func (r *reserve) rows(needed int, now time.Time, held bool) int {
 	case !held:
 		r.kept = min(r.kept, needed+spare)
 	}
-	return max(r.kept, r.least)
+	return r.kept
 }
 
 // Graphs renders only the charts, for a screen that takes the place of the pane.
