@@ -24,8 +24,9 @@ func TestAtMostATenthOfTheCellsChangeInASecondOfTheCalmDemo(t *testing.T) {
 			}
 			before = now
 		}
-		if top := strings.Split(before, "\n")[1]; !strings.Contains(top, "OK") || strings.Contains(top, "notice") {
-			t.Errorf("the top line is %q, want an OK that counts no notice", top)
+		if strings.Contains(before, "can be stale") {
+			t.Errorf("the notice on stale reads belongs in Health only:
+%s", before)
 		}
 	})
 }

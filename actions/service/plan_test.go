@@ -54,7 +54,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
 		{
 			CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode,
-			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "uses 20 GiB",
+			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "use 20 GiB",
 		},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 1005) }, actions.LevelCluster,
