@@ -25,8 +25,7 @@ func TestAtMostATenthOfTheCellsChangeInASecondOfTheCalmDemo(t *testing.T) {
 			before = now
 		}
 		if strings.Contains(before, "can be stale") {
-			t.Errorf("the notice on stale reads belongs in Health only:
-%s", before)
+			t.Errorf("the notice on stale reads belongs in Health only:\n%s", before)
 		}
 	})
 }
