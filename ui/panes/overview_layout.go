@@ -12,11 +12,12 @@ import (
 const (
 	cardsFrom    = 26 // of the pane, in a terminal of 30 lines: the topology has room for its cards
 	cardLines    = 7
-	routeLines   = 3 // above the cards: writes, reads and one kind of trouble
-	summaryLines = 2 // the most for the balancers' routes on a low screen
-	queryLines   = 5 // the least for the lists of statements: headings and three rows
-	listLines    = 9 // charts leave them at least this
-	shortLines   = 3 // the least in which groups of short statements are worth listing
+	routeLines   = 3  // above the cards: writes, reads and one kind of trouble
+	summaryLines = 2  // the most for the balancers' routes on a low screen
+	queryLines   = 5  // the least for the lists of statements: headings and three rows
+	listLines    = 9  // charts leave them at least this
+	shortLines   = 3  // the least in which groups of short statements are worth listing
+	steadyLines  = 18 // with so many below the nodes, each list keeps its usual rows even while they are empty
 	maxNodeRows  = manyNodes + 1
 )
 
@@ -25,14 +26,18 @@ const (
 func (o *Overview) View(width, height int) []string {
 	lines := slices.Clone(topologyLines(o.e, width, o.topologyHeight(height)))
 	nodes := min(len(o.nodes.Rows), manyNodes) + 2
-	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
 	lists := max(listLines, height/3)
 	if anySample(o.e.Snap) {
 		room := min(height-len(lines)-nodes-lists, max(height/4, minChart+3))
 		lines = append(lines, chartLines(o.e, width, room)...)
 	}
 	lines = o.appendNodes(lines, width, height)
-	lines = o.appendLong(lines, long, width, height)
+	o.steadyRows = 0
+	if left := height - len(lines); left >= steadyLines {
+		o.steadyRows = left / 4
+	}
+	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
+	lines = o.appendLong(lines, max(long, o.steadyRows), width, height)
 	events := o.spare.events()
 	lines = o.appendShort(lines, width, height-eventsHeight(len(events), height-len(lines)))
 	return o.e.Fit(append(lines, o.spare.lines(events, width, height-len(lines))...), width, height)
@@ -92,6 +97,9 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 	room, rows := height-len(lines), len(o.groups.Rows)
 	if rows > 0 {
 		rows = o.shortRoom.rows(rows, o.e.Snap.At, o.groups.Selected)
+	}
+	if rows > 0 && o.steadyRows > 0 { // the rare ones change places all the time, and are a scroll away
+		rows = o.steadyRows
 	}
 	if rows == 0 || room < shortLines {
 		return o.groups.Append(lines, o.e.Kit, width, 0)
