@@ -136,7 +136,7 @@ func (all Copies) MayAlter() actions.Check {
 	if !slices.ContainsFunc(all, func(c Copy) bool { return c.LacksAlter }) {
 		return actions.Require(true, text, "")
 	}
-	const why = "it lacks ALTER; galeratop doctor prints all grants for adding indexes"
+	const why = "it lacks ALTER; galeratop doctor --details prints all grants for adding indexes"
 	return actions.Require(false, text, why).RefusedAs(actions.CodeNoPrivilege)
 }
 

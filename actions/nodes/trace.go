@@ -72,7 +72,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 	}
 	on := l.Script(ctx, actions.StatementTimeout, dialect.TraceOn)
 	if installed := len(on.Ran) == len(dialect.TraceOn); on.Stage == actions.Wrong && !installed {
-		on.Text = humanize.Join(on.Text, "If a privilege is missing, galeratop doctor prints the grant.")
+		on.Text = humanize.Join(on.Text, "If a privilege is missing, galeratop doctor --details prints the grant.")
 		return on // if the plugin is there, it is somebody else's
 	}
 	var found *model.ClientErrors

@@ -253,7 +253,7 @@ func (a *reach) askUnreadable(n *node, found []*node, means, risk string) *steps
 		return a.askDead(n, found, means, risk)
 	}
 	m := orWithout(n, refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,
-		fixAndRetry+" galeratop doctor lists what is missing."))
+		fixAndRetry+" galeratop doctor --details lists what is missing."))
 	m.Node, m.Lost, m.Question.Risk = n.ID, []string{risk}, risk
 	return m
 }

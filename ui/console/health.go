@@ -66,6 +66,6 @@ func (e *Env) LimitedChecks(width int) []string {
 	for _, u := range e.Snap.GapsByReason() {
 		p.Bullets(e.St.Text, "galeratop cannot check "+u.What+": "+u.Why+".")
 	}
-	p.Bullets(e.St.Dim, "galeratop doctor says how to close each gap.")
+	p.Bullets(e.St.Dim, "galeratop doctor --details says how to close each gap.")
 	return p.Lines()
 }

@@ -111,10 +111,10 @@ func (m *mode) notes(s *console.Console, n *model.Node) []string {
 	case s.Opt.FollowLog == nil:
 		return []string{
 			whereabouts(n), "To read it here, " + access.UseSSH + ".",
-			"galeratop doctor says what else is needed.",
+			"galeratop doctor --details says what else is needed.",
 		}
 	case m.refused:
-		return []string{s.RedactError(m.err.Error()), "galeratop doctor prints the sudoers rules that are missing; r reads again."}
+		return []string{s.RedactError(m.err.Error()), "galeratop doctor --details prints the sudoers rules that are missing; r reads again."}
 	case m.err != nil:
 		return []string{s.RedactError(m.err.Error()) + "; trying again every " + draw.Duration(longestPause) + "."}
 	case m.read && len(m.lines) == 0:

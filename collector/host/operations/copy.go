@@ -106,7 +106,7 @@ func (c *Change) compareUsage(r *target) error {
 	}
 	if got < whole/10*9 {
 		return c.badCopy(r, "copy-incomplete", fmt.Sprintf("%s takes %d KiB, its copy %d, and their files cannot be "+
-			"compared one by one (galeratop doctor says why)", c.dir, whole>>10, got>>10))
+			"compared one by one (galeratop doctor --details says why)", c.dir, whole>>10, got>>10))
 	}
 	return nil
 }

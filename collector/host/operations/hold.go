@@ -84,7 +84,7 @@ func (s *Service) CanHold(ctx context.Context, w transport.Transport, name strin
 		_, err = w.Run(ctx, name, transport.Reading("test", "-n", host.HoldName))
 	}
 	if transport.KindOf(err) == transport.Denied {
-		return errors.New("sudo does not allow it; galeratop doctor prints the rules")
+		return errors.New("sudo does not allow it; galeratop doctor --details prints the rules")
 	}
 	return err
 }

@@ -82,7 +82,7 @@ func (s *Step) judge(op Operation, err error) error {
 // withDoctorHint says where to get the rule for a command that sudo has refused. Other errors stay as they are.
 func withDoctorHint(err error) error {
 	if e, ok := errors.AsType[*transport.Error](err); ok && transport.RefusedToRun(e) {
-		e.Text += "; galeratop doctor prints the rules"
+		e.Text += "; galeratop doctor --details prints the rules"
 	}
 	return err
 }

@@ -103,6 +103,6 @@ func offerTrace(f *model.Finding, n *model.Node) {
 	default:
 		f.Action = dialect.TraceAction
 		f.Do = slices.Insert(f.Do, 0, "Trace the errors for 3 s: with this finding's action, or galeratop check --trace. "+
-			"That needs host access, and a grant that galeratop doctor prints.")
+			"That needs host access, and a grant that galeratop doctor --details prints.")
 	}
 }
