@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // Adviser plans a statement.
@@ -18,6 +19,7 @@ const (
 	CodeCheap    = "statement-cheap"
 	CodeIgnored  = "index-ignored"
 	CodeNotCheap = "statement-not-cheap"
+	CodeUnproven = "statement-not-measured" // there is no evidence either way
 )
 
 // Proof is what is seen of a statement after the change.
@@ -60,7 +62,7 @@ func (p Proof) PassesOver(index string) bool {
 
 // Judge returns one of the codes. Rows count before time, which kills and other load change too.
 func (p Proof) Judge(o *Order) string {
-	const gain = 3
+	const gain, fewRows = 3, 1000
 	before, after := o.Before, p.After()
 	uses := func(s indexadvice.Step) bool { return s.Index == o.Index.Name }
 	switch {
@@ -72,8 +74,19 @@ func (p Proof) Judge(o *Order) string {
 		return CodeCheap
 	case before.Rows.Known && after.Rows.Known:
 		return CodeNotCheap
-	case after.Load*gain <= before.Load:
-		return CodeCheap
 	}
-	return CodeNotCheap
+	change := topsql.Compare(before.usage(), after.usage())
+	switch {
+	case change == topsql.Faster || change == topsql.TooFast:
+		return CodeCheap
+	case before.Sampled || after.Sampled:
+		// Samples cannot show that a call is as slow as it was, since faster calls may come more often.
+		readsFew := p.Plan != nil && p.Plan.Read <= fewRows && slices.ContainsFunc(p.Plan.Steps, uses)
+		if readsFew || change == topsql.Quieter {
+			return CodeCheap
+		}
+	case change == topsql.Same || change.Worse():
+		return CodeNotCheap
+	}
+	return CodeUnproven
 }

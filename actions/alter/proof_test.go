@@ -8,6 +8,18 @@ import (
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
 
+func TestASampleIsNoReasonToDropAnIndex(t *testing.T) {
+	o := &Order{Before: &Timing{Load: 0.7, Sampled: true}}
+	o.Index = ddl.Index{Name: "new"}
+	caught := &Timing{Load: 0.33, Sampled: true}
+	used := &indexadvice.Advice{Read: 10, Steps: []indexadvice.Step{{Index: "new"}}}
+	for want, proof := range map[string]Proof{CodeUnproven: {Timing: caught}, CodeCheap: {Timing: caught, Plan: used}} {
+		if got := proof.Judge(o); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
 func TestWhatAnIndexHasDone(t *testing.T) {
 	o := &Order{Before: &Timing{Rows: model.N(100_000), Load: 30}}
 	o.Index = ddl.Index{Name: "new"}

@@ -22,6 +22,9 @@ const MeasureFor = 6 * time.Second
 // leastSampledLoad keeps a fast statement that was caught once from looking slow before a change, and cured after it.
 const leastSampledLoad = 0.5
 
+// fewSamples is the number of samples below which a load is not worth showing.
+const fewSamples = 3
+
 // Timing is what a statement costs while the application runs it. galeratop never runs it itself.
 type Timing struct {
 	Statement string     `json:"statement"` // in normal form
@@ -56,9 +59,21 @@ func Measure(top *topsql.Top, table ddl.Name, statement string) *Timing {
 	return nil
 }
 
+// usage takes the timing to cover MeasureFor, with a sample each second. A longer one has only more evidence.
+func (t *Timing) usage() topsql.Usage {
+	u := topsql.Usage{Length: MeasureFor.Seconds(), Time: t.Load * MeasureFor.Seconds(), Sampled: t.Sampled}
+	switch {
+	case t.Sampled:
+		u.Calls = u.Time / max(t.Mean.V, 1)
+	case t.Mean.V > 0:
+		u.Calls = u.Time / t.Mean.V
+	}
+	return u
+}
+
 func (t *Timing) String() string {
 	if t == nil {
-		return "not seen in " + humanize.Span(MeasureFor) + ": too fast to be sampled, or not run"
+		return "not seen in " + humanize.Span(MeasureFor) + ": too fast to be seen, or no longer run"
 	}
 	var parts []string
 	if t.Rows.Known {
@@ -66,11 +81,13 @@ func (t *Timing) String() string {
 	}
 	switch {
 	case t.Load == 0 && !t.Mean.Known:
-		return strings.Join(append(parts, "not timed"), ", ")
+		return strings.Join(append(parts, "too fast to be seen, or no longer run"), ", ")
+	case t.Sampled && t.Load*MeasureFor.Seconds() < fewSamples:
+		return strings.Join(append(parts, "too few samples to time it"), ", ")
 	case !t.Mean.Known:
 		parts = append(parts, "no call has ended")
 	case t.Sampled:
-		parts = append(parts, "at most "+humanize.Millis(t.Mean.V)+" a call")
+		parts = append(parts, "sampled")
 	default:
 		parts = append(parts, humanize.Millis(t.Mean.V)+" a call")
 	}

@@ -95,12 +95,16 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 	case alter.CodeCheap:
 		m.Title = "the statement is cheap now"
 		if after := proof.After(); after == nil {
-			m.Title = "the statement is no longer seen to be slow"
+			m.Title = "the statement is too fast to be seen, or no longer run"
 		} else if after.Load >= 1 && 2*after.Load > o.Before.Load {
 			m.Title = "the statement now reads few rows"
 			m.Means = "The statement keeps as many threads busy, so it is called more often, or waits. " +
 				"Top queries (5) shows which."
 		}
+	case alter.CodeUnproven:
+		m.Title = "all nodes have the index; there are too few samples to tell whether it has helped"
+		m.Means = "In a few minutes, Z compares the time before the index with the time after it."
+		return
 	case alter.CodeNotCheap:
 		m.Title, m.Means = "the statement is STILL SLOW", "Explain the statement again, since it may need more."
 	case alter.CodeIgnored:

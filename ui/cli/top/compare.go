@@ -1,8 +1,9 @@
 package top
 
 import (
-	"math"
 	"slices"
+
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // Compare marks what has changed since an earlier period. What got worse comes first, then what got better.
@@ -19,60 +20,43 @@ func (r *Ranking) Compare(before *Ranking) {
 		if was != nil {
 			s.Before = &was.Figures
 		}
-		if s.Change = r.rise(&s.Figures, before, s.Before); s.Change != "" {
+		s.Change = topsql.Compare(before.usage(was), r.usage(s))
+		if s.Change == topsql.TooFew && s.sightings == 0 { // A rare call that was counted needs no remark.
+			s.Change = topsql.Same
+		}
+		switch {
+		case s.Change.Worse():
 			worse = append(worse, s)
-			continue
-		}
-		if was != nil {
-			s.Change = opposite[before.rise(s.Before, r, &s.Figures)]
-		}
-		if s.Change != "" {
+		case s.Change.Certain():
 			better = append(better, s)
-		} else {
+		default:
 			same = append(same, s)
 		}
 	}
 	overflows := slices.ContainsFunc(r.Statements, isOthers) // so what seems gone may be there
 	for _, was := range before.Statements {
-		missing := earlier[was.key] != nil && !overflows && !isOthers(was)
-		if missing && before.isGone(&was.Figures, r) {
+		if earlier[was.key] == nil || overflows || isOthers(was) {
+			continue
+		}
+		if change := topsql.Compare(before.usage(was), r.usage(nil)); change.Certain() {
 			better = append(better, &Statement{
 				Text: was.Text, Cut: was.Cut, Numbered: was.Numbered, Nodes: map[string]float64{},
-				Change: Gone, Before: &was.Figures,
+				Change: change, Before: &was.Figures,
 			})
 		}
 	}
 	r.Statements = append(append(append(r.Statements[:0], worse...), better...), same...)
 }
 
-var opposite = map[Change]Change{Slower: Faster, Busier: Quieter}
-
-// rise returns how a statement's figures f exceed those that it has in another ranking, if it is there.
-func (r *Ranking) rise(f *Figures, other *Ranking, there *Figures) Change {
-	const ratio = 1.5
-	longer, atLeast := r.seconds()/other.seconds(), f.Seconds-f.Margin*r.Seconds
-	switch {
-	case atLeast < r.Seconds/100: // it does not matter, or may be chance
-		return ""
-	case there == nil:
-		return New
-	case there.Mean.Known && f.Mean.V > ratio*there.Mean.V:
-		return Slower
-	case atLeast <= ratio*longer*(there.Seconds+there.Margin*other.Seconds):
-		return ""
-	case f.Calls.Known && fewest(float64(f.Calls.V)) <= longer*float64(there.Calls.V):
-		return ""
+// usage returns the figures of a statement, which is nil if the ranking lacks it.
+func (r *Ranking) usage(s *Statement) topsql.Usage {
+	u := topsql.Usage{Length: Period{r.From, r.To}.seconds(), Whole: r.Seconds, Sampled: r.mayMiss}
+	if s == nil {
+		return u
 	}
-	return Busier
+	u.Time, u.Calls, u.Sampled = s.Seconds, float64(s.Calls.V), s.sightings > 0
+	if u.Sampled {
+		u.Calls = s.sightings
+	}
+	return u
 }
-
-// isGone reports whether a statement mattered, and was frequent enough to be expected in a later ranking.
-func (r *Ranking) isGone(f *Figures, later *Ranking) bool {
-	expected := float64(f.Calls.V) * later.seconds() / r.seconds()
-	return r.rise(f, later, nil) == New && (!f.Calls.Known || fewest(expected) > 0)
-}
-
-// fewest is a count less two standard errors: whether a rare call falls into a period is chance.
-func fewest(calls float64) float64 { return calls - 2*math.Sqrt(calls) }
-
-func (r *Ranking) seconds() float64 { return Period{r.From, r.To}.seconds() }

@@ -37,6 +37,7 @@ func (s *Statement) fold(o *Statement) {
 	sum := func(a, b model.Num) model.Num { return model.Num{V: a.V + b.V, Known: a.Known && b.Known} }
 	calls := sum(s.Calls, o.Calls)
 	s.Text, s.Numbered = s.key, true
+	s.sightings += o.sightings
 	s.Figures = Figures{
 		Seconds: s.Seconds + o.Seconds, Margin: math.Hypot(s.Margin, o.Margin), AtLeast: s.AtLeast || o.AtLeast,
 		Calls:    calls,

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 // Ranking is the statements of a period, the costliest first.
@@ -23,6 +24,7 @@ type Ranking struct {
 	Before     *Period      `json:"before,omitempty"` // what it is compared with
 	Notes      []string     `json:"notes,omitempty"`
 	limited    bool
+	mayMiss    bool // a statement can have run without being listed
 }
 
 // Period is a span of time. An end that is zero is open.
@@ -44,6 +46,7 @@ type Statement struct {
 	Change    Change             `json:"change,omitempty"`
 	Before    *Figures           `json:"before,omitempty"`
 	key       string             // Text with N for the numbers of tables, even if it has only one
+	sightings float64            // the calls that samples caught; 0 if it is counted
 }
 
 // Figures are sums over the period. Times are in seconds.
@@ -63,16 +66,16 @@ type Figures struct {
 }
 
 // Change is how a statement differs from the period before.
-type Change string
+type Change = topsql.Change
 
 // The changes.
 const (
-	New     Change = "new"
-	Slower  Change = "slower" // each call
-	Busier  Change = "busier" // all calls together
-	Gone    Change = "gone"
-	Faster  Change = "faster"
-	Quieter Change = "quieter"
+	New     = topsql.Appeared
+	Slower  = topsql.Slower
+	Busier  = topsql.Busier
+	Gone    = topsql.Gone
+	Faster  = topsql.Faster
+	Quieter = topsql.Quieter
 )
 
 const otherStatements = "(other statements)"

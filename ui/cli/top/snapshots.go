@@ -57,6 +57,9 @@ func (s *Snapshots) Ranking() *Ranking {
 			Text: text, key: foldTables(text), Figures: figuresOf(&r.All), Nodes: map[string]float64{},
 			Schema: cmp.Or(r.ExampleDB, cmp.Or(r.Schemas...)), Example: cmp.Or(r.Example, r.Template),
 		}
+		if u := r.All.Usage(s.period.seconds()); u.Sampled {
+			one.sightings = u.Calls
+		}
 		for k := range r.Nodes {
 			n := &r.Nodes[k]
 			hasGap := n.Calls.V < 0.93*n.Rate.V*s.period.seconds()
@@ -69,7 +72,9 @@ func (s *Snapshots) Ranking() *Ranking {
 		}
 		statements, byKey[one.key] = append(statements, one), one
 	}
-	return rank(statements, s.period, s.notes())
+	ranking := rank(statements, s.period, s.notes())
+	ranking.mayMiss = s.top.MayMiss()
+	return ranking
 }
 
 // figuresOf leaves out p95 and the maximum, which servers only have for all the time since their start.

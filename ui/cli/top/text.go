@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/topsql"
 )
 
 const unknown = "-"
@@ -180,6 +181,9 @@ func (s *Statement) label() string {
 func (s *Statement) change() string {
 	switch s.Change {
 	case New:
+		if s.sightings > 0 {
+			return "NEW, or too fast to be seen before: "
+		}
 		return "NEW: "
 	case Slower:
 		return "SLOWER (the mean was " + duration(s.Before.Mean) + "): "
@@ -189,6 +193,10 @@ func (s *Statement) change() string {
 		return "GONE (it took " + duration(model.R(s.Before.Seconds)) + " in all): "
 	case Faster:
 		return "FASTER (the mean was " + duration(s.Before.Mean) + "): "
+	case topsql.TooFast:
+		return "TOO FAST TO BE SEEN, or no longer run (it took ~" + duration(model.R(s.Before.Seconds)) + " in all): "
+	case topsql.TooFew:
+		return "(too few samples to compare) "
 	case Quieter:
 		return "QUIETER: "
 	}

@@ -1,0 +1,83 @@
+package topsql
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Course records how the load of each statement of a period develops.
+type Course struct {
+	// Loads has the busy threads by the text of a row, for each step. Known says which steps have data.
+	Loads map[string][]float64
+	Known []bool
+
+	covered map[*topNode]time.Duration
+	filled  map[*topNode]int
+	spent   map[*topUse]time.Duration
+}
+
+// NewCourse makes a Course of that many steps.
+func NewCourse(steps int) *Course {
+	return &Course{
+		Loads: map[string][]float64{}, Known: make([]bool, steps),
+		covered: map[*topNode]time.Duration{}, filled: map[*topNode]int{}, spent: map[*topUse]time.Duration{},
+	}
+}
+
+// EndStep notes what a period has gained. A reading of digests is spread over all steps since the one before.
+func (c *Course) EndStep(t *Top, step int) {
+	slot := t.slot()
+	for _, n := range t.nodes {
+		span := n.covered(slot) - c.covered[n]
+		if span <= 0 {
+			continue
+		}
+		for _, u := range n.uses {
+			m, text := u.measure(slot, false), u.digest.text
+			if c.Loads[text] == nil {
+				c.Loads[text] = make([]float64, len(c.Known))
+			}
+			for i := c.filled[n]; i <= step; i++ {
+				c.Loads[text][i] += (m.elapsed() - c.spent[u]).Seconds() / span.Seconds()
+			}
+			c.spent[u] = m.elapsed()
+		}
+		for i := c.filled[n]; i <= step; i++ {
+			c.Known[i] = true
+		}
+		c.covered[n], c.filled[n] = n.covered(slot), step+1
+	}
+}
+
+// Points returns the sum of some statements' loads.
+func (c *Course) Points(texts []string) []model.Real {
+	points := make([]model.Real, len(c.Known))
+	for i := range points {
+		points[i].Known = c.Known[i]
+		for _, text := range texts {
+			if loads := c.Loads[text]; loads != nil {
+				points[i].V += loads[i]
+			}
+		}
+	}
+	return points
+}
+
+// Covered returns the longest time for which any node has data.
+func (t *Top) Covered() (longest time.Duration) {
+	for _, n := range t.nodes {
+		longest = max(longest, n.covered(t.slot()))
+	}
+	return longest
+}
+
+// MayMiss reports whether a statement can have run without having a row.
+func (t *Top) MayMiss() bool {
+	for _, n := range t.nodes {
+		if n.watched > 0 || n.partial {
+			return true
+		}
+	}
+	return false
+}
