@@ -109,7 +109,9 @@ func (p *slowPoller) run(ctx context.Context) {
 		}
 		for _, st := range p.statements {
 			now := time.Now()
-			if paused || !st.Cadence.Due(needed&st.Subject != 0, sample, read[st.Subject], now) {
+			due := st.Cadence.Due(needed&st.Subject != 0, sample, read[st.Subject], now) ||
+				st.Cadence.DueForHistory(needed, sample, read[st.Subject], now)
+			if paused || !due {
 				continue
 			}
 			used = now

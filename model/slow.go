@@ -94,6 +94,8 @@ const (
 	SubjectProfile
 	SubjectOSThreads
 	SubjectEvents
+	// SubjectHistory requests a rare reading of what a later comparison with the past needs.
+	SubjectHistory
 )
 
 // slowFields maps each subject to its field.

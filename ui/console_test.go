@@ -53,7 +53,7 @@ func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 		for _, w := range want {
 			select {
 			case got := <-s.feed.demands:
-				if got != w {
+				if got != w|model.SubjectHistory {
 					t.Errorf("demand %b, not %b", got, w)
 				}
 			default:

@@ -1,17 +1,16 @@
 package ui
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/diagnosis/configuration"
-	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/changes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/statements"
 )
 
 // diffMode shows what changed between two points in time.
@@ -20,22 +19,87 @@ type diffMode struct {
 	of       *shell
 	from, to time.Time // to is zero for the present
 	second   bool      // the keys move to instead of from
+
+	report  *changes.Report // nil until the first comparison has ended
+	cursor  int             // among its rows
+	asked   [2]time.Time    // from and to of the last comparison
+	busy    bool
+	refresh time.Time // from when a comparison up to the present is repeated
 }
 
-// defaultDiffSpan is how far back the diff starts if the user has never rewound.
-const defaultDiffSpan = 5 * time.Minute
+// Demand has the end of the later period read at once.
+func (m *diffMode) Demand() model.Subject {
+	return model.SubjectDigests | model.SubjectSettings | model.SubjectVariables
+}
 
-// openDiff compares the paused or last visited snapshot with the present.
-func (s *shell) openDiff() {
-	m := &diffMode{of: s, from: s.Snap.At}
-	switch {
-	case s.Paused:
-	case !s.visited.IsZero():
-		m.from = s.visited
-	default:
-		m.from = s.Snap.At.Add(-defaultDiffSpan)
+// Next compares in the background, since that unpacks every snapshot of both periods.
+func (m *diffMode) Next(*console.Console) tea.Cmd {
+	ends, until := [2]time.Time{m.from, m.to}, m.until()
+	current := ends == m.asked && (!m.to.IsZero() || until.Before(m.refresh))
+	if m.busy || current || m.of.past.Len() == 0 {
+		return nil
 	}
-	s.Mode = m
+	m.busy, m.asked = true, ends
+	past := m.of.past.Clone()
+	return func() tea.Msg {
+		const often, idleShare = 3 * time.Second, 20
+		began := time.Now()
+		report := changes.Across(snapshotsOf(past), past.Time(0), ends[0], until)
+		refresh := until.Add(max(often, idleShare*time.Since(began)))
+		return diffMsg(func() {
+			m.show(report)
+			m.busy, m.refresh = false, refresh
+		})
+	}
+}
+
+// show keeps the cursor on its row, or else puts it on the first statement.
+func (m *diffMode) show(report *changes.Report) {
+	at := -1
+	if was := m.selected(); was != nil {
+		at = slices.IndexFunc(report.Rows, func(r changes.Row) bool {
+			return r.Name == was.Name && r.Metric == was.Metric && slices.Equal(r.Nodes, was.Nodes)
+		})
+	}
+	if at < 0 {
+		at = slices.IndexFunc(report.Rows, func(r changes.Row) bool { return r.Statement != nil })
+	}
+	m.report, m.cursor = report, max(at, 0)
+}
+
+func (m *diffMode) selected() *changes.Row {
+	if m.report == nil || m.cursor >= len(m.report.Rows) {
+		return nil
+	}
+	return &m.report.Rows[m.cursor]
+}
+
+// move reports whether the cursor could move. Beyond the list, the arrows scroll.
+func (m *diffMode) move(by int) bool {
+	to := m.cursor + by
+	if m.report == nil || to < 0 || to >= len(m.report.Rows) {
+		return false
+	}
+	m.cursor = to
+	m.Top = min(max(m.Top, (to+1)*linesPerChange+1-m.Height), to*linesPerChange)
+	return true
+}
+
+// open leads to the selected statement. It returns to the present, since an index cannot be added in the past.
+func (m *diffMode) open(s *console.Console, explain bool) tea.Cmd {
+	r := m.selected()
+	if r == nil || r.Statement == nil {
+		s.Notify("choose a statement first")
+		return nil
+	}
+	if s.Paused {
+		m.of.togglePause()
+	}
+	if explain {
+		return statements.ExplainStatement(s, r.Statement)
+	}
+	statements.OpenStatement(s, r.Statement)
+	return nil
 }
 
 func (m *diffMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
@@ -44,6 +108,16 @@ func (m *diffMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.second = !m.second
 	case "[", "]", "{", "}":
 		m.shift(key)
+	case "enter", "e":
+		return m.open(s, key == "e")
+	case "down", "j":
+		if !m.move(1) {
+			m.Scroller.Press(s, k)
+		}
+	case "up", "k":
+		if !m.move(-1) {
+			m.Scroller.Press(s, k)
+		}
 	case "Z":
 		s.Mode = nil
 	default:
@@ -94,7 +168,7 @@ func (s *shell) envAt(t time.Time) *console.Env {
 	e.Snap, e.Behind, e.PastHist = s.Present(), 0, nil
 	if t.Before(e.Snap.At) {
 		i := s.past.Find(t)
-		e.Snap, e.PastHist = s.past.At(i).Snapshot, s.past.History(i, loadTicks)
+		e.Snap, e.PastHist = s.past.At(i).Snapshot, s.past.History(i, 1)
 	}
 	return &e
 }
@@ -102,10 +176,8 @@ func (s *shell) envAt(t time.Time) *console.Env {
 func (m *diffMode) Body(_ *console.Console, width, height int) []string {
 	s := m.of
 	a, b := s.envAt(m.from), s.envAt(m.until())
-	var lines []string
-	for _, part := range [][]string{m.verdicts(a, b, width), m.findings(a, b, width), m.nodes(a, b, width), m.loads(a, b, width), m.events(a, b, width)} {
-		lines = append(lines, part...)
-	}
+	lines := slices.Concat(m.list(width), m.part(width, "Verdict", m.verdicts(a, b, width)),
+		m.findings(a, b, width), m.nodes(a, b, width), m.events(a, b, width))
 	later := clock(b)
 	if _, replay := s.Feed.(player); m.to.IsZero() && !replay {
 		later = "now"
@@ -172,7 +244,7 @@ func (m *diffMode) part(width int, title string, lines []string) []string {
 	return slices.Insert(lines, 0, m.of.Rule(width, title, "", "", ""))
 }
 
-// nodes renders changed states and settings, and nodes that came or went.
+// nodes renders changed states, and nodes that came or went.
 func (m *diffMode) nodes(a, b *console.Env, width int) (lines []string) {
 	s := m.of
 	for _, now := range b.Snap.Nodes {
@@ -188,9 +260,6 @@ func (m *diffMode) nodes(a, b *console.Env, width int) (lines []string) {
 		if now.Restart.After(a.Snap.At) {
 			lines = append(lines, m.row(width, now.Name, s.St.Warn, "restarted at "+now.Restart.Local().Format(time.TimeOnly))...)
 		}
-		if _, text := configuration.Changed(then, now); text != "" {
-			lines = append(lines, m.row(width, now.Name, s.St.Text, text)...)
-		}
 	}
 	for _, then := range a.Snap.Nodes {
 		if b.Snap.Node(then.ID) == nil {
@@ -198,51 +267,6 @@ func (m *diffMode) nodes(a, b *console.Env, width int) (lines []string) {
 		}
 	}
 	return m.part(width, "Nodes", lines)
-}
-
-// loads are the metrics to compare, each with the smallest change worth showing.
-var loads = []struct {
-	name   string
-	metric metrics.Metric
-	least  float64
-	word   func(model.Real) string
-}{
-	{"writes/s", metrics.Replicated, 10, draw.Rate},
-	{"queries/s", metrics.Questions, 50, draw.Rate},
-	{"running threads", metrics.Running, 8, draw.Rate},
-	{"writers paused", metrics.Paused, 0.05, draw.Percent},
-	{"write-sets to apply", metrics.RecvQueue, 20, draw.Rate},
-	{"conflicts/s", metrics.Conflicts, 1, draw.Rate},
-}
-
-// loadTicks is how many snapshots a load is averaged over; a single one is too noisy.
-const loadTicks = 10
-
-// loads renders the metrics that changed by a factor of 1.5 or more.
-func (m *diffMode) loads(a, b *console.Env, width int) (lines []string) {
-	for _, n := range b.Snap.Nodes {
-		for _, l := range loads {
-			was, is := mean(a, n.ID, l.metric), mean(b, n.ID, l.metric)
-			low, high := min(was.V, is.V), max(was.V, is.V)
-			if was.Known && is.Known && high >= low*1.5 && high-low >= l.least {
-				lines = append(lines, m.row(width, n.Name, m.of.St.Text, fmt.Sprintf("%s %s, was %s", l.name, l.word(is), l.word(was)))...)
-			}
-		}
-	}
-	return m.part(width, "Load", lines)
-}
-
-func mean(e *console.Env, node string, metric metrics.Metric) model.Real {
-	sum, n := 0.0, 0
-	for _, v := range e.History(node, metric, loadTicks) {
-		if v.Known {
-			sum, n = sum+v.V, n+1
-		}
-	}
-	if n == 0 {
-		return model.Real{}
-	}
-	return model.R(sum / float64(n))
 }
 
 func (m *diffMode) events(a, b *console.Env, width int) (lines []string) {
@@ -263,9 +287,13 @@ func (m *diffMode) Footer(s *console.Console, l *draw.Line) {
 	if m.second {
 		which = "to"
 	}
-	l.To(1).Put(s.St.Key, "[ ] { }").Put(s.St.Dim, " move \""+which+"\"  ").Put(s.St.Key, "Tab").Put(s.St.Dim, " the other end  ")
+	l.To(1)
+	if r := m.selected(); r != nil && r.Statement != nil {
+		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " open  ").Put(s.St.Key, "e").Put(s.St.Dim, " explain  ")
+	}
+	l.Put(s.St.Key, "[ ] { }").Put(s.St.Dim, " move \""+which+"\"  ").Put(s.St.Key, "Tab").Put(s.St.Dim, " the other end  ")
 	l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	if m.Lines > m.Height {
+	if m.Lines > m.Height && l.Left() >= len("  PgUp PgDn scroll") {
 		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")
 	}
 }

@@ -50,7 +50,7 @@ func (s *shell) rewindKeys() []console.Action {
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").
 			Detail("14:32, a date, or 3m or 2d for that long ago").Unless(nowhere),
-		console.Do("what changed from the moment shown until now", plain(s.openDiff), "Z").Unless(empty),
+		console.Act("what changed since the moment shown, or since a time", s.openDiff, "Z").Unless(empty),
 		console.Act("bundle for the post-mortem", func(*console.Console) tea.Cmd { return s.bundle() }, "w").
 			Detail("history, error logs and actions, in a file").Unless(func() string {
 			if s.Opt.Bundle == nil {
@@ -220,7 +220,10 @@ func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		}
 		m.of.goTo(at)
 	case name == "enter":
-		m.goToTyped(s)
+		if at := m.typed(); !m.wrong {
+			s.Mode = nil
+			m.of.goTo(at)
+		}
 	default:
 		m.wrong = false
 		m.Input.Press(k)
@@ -228,18 +231,18 @@ func (m *timeMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-func (m *timeMode) goToTyped(s *console.Console) {
+// typed returns the time that was entered. If there is none, it marks the input as wrong and returns zero.
+func (m *timeMode) typed() time.Time {
 	typed, err := timeline.ParseBound(string(m.Text))
-	at := typed.In(time.Local, s.Present().At)
+	at := typed.In(time.Local, m.of.Present().At)
 	m.wrong = err != nil || at.IsZero()
 	if m.wrong {
-		return
+		return time.Time{}
 	}
 	if typed.IsTimeOfDay() {
-		at = onDay(&m.of.Console, at)
+		return onDay(&m.of.Console, at)
 	}
-	s.Mode = nil
-	m.of.goTo(at)
+	return at
 }
 
 // Body leaves the pane visible.

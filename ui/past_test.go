@@ -140,10 +140,29 @@ func eventful() *world {
 
 func TestOneKeyTellsWhatChangedSinceTheMomentShown(t *testing.T) {
 	watch(t, eventful(), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(80).Press("@", "40s", "Enter", "Z").Has("What changed from 12:00:40 to now", "over", "▲ db2 donates", "Synced, was Donor", "queries/s 90k")
+		s.Tick(80).Press("@", "40s", "Enter", "Z").Has("What changed from 12:00:40 to now", "over", "▲ db2 donates", "Synced, was Donor", "queries/s on db3")
 		s.Lacks("began to donate").Press("{").Has("from 12:00:30").Press("[").Has("from 12:00:29", "began to donate").Lacks("Synced, was Donor", "▲ db2 donates")
-		s.Press("Tab", "{").Has("from 12:00:29 to 12:00:30", "▲ db2 donates", "Donor/Desynced, was Synced").Lacks("90k")
-		s.Press("Esc").Row(0).Has("12:00:40").Press("z", "Z").Has("What changed from 12:00:40 to now")
+		s.Press("Tab", "{").Has("from 12:00:29 to 12:00:30", "▲ db2 donates", "Donor/Desynced, was Synced").Lacks("queries/s on db3")
+		s.Press("Esc").Row(0).Has("12:00:40").Press("z", "Z").Row(-1).Has("Changes since", "12:00:40")
+		s.Press("Enter").Has("What changed from 12:00:40 to now")
+	})
+}
+
+func TestADeployIsNamedAndLeadsToItsStatement(t *testing.T) {
+	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(60)
+		for i := range uint64(40) {
+			snap := s.world.Next()
+			rows := &snap.Nodes[0].Sample.Processes.Rows
+			for k := range uint64(5) {
+				call := model.Process{ID: 9000 + 5*i + k, User: "shop", Command: "Query", Query: "SELECT 1 FROM deployed"}
+				*rows = append(slices.Clone(*rows), call)
+			}
+			s.feed.ch <- snap
+			time.Sleep(5 * time.Millisecond)
+		}
+		s.Press("Z", "40s", "Enter").Has("select ? from deployed")
+		s.Press("Enter").Has("── Statement", "deployed").Press("Esc").Has("What changed")
 	})
 }
 

@@ -281,6 +281,9 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 		return nil, true
 	case console.SavePrefs:
 		return s.savePrefs(), false
+	case diffMsg:
+		msg()
+		return nil, true
 	case eventMsg:
 		s.applyEvent(msg)
 		return nil, true
@@ -331,7 +334,7 @@ func (s *shell) resume() {
 
 // updateDemand tells the feed which data the screen needs, if that has changed.
 func (s *shell) updateDemand() {
-	demand := s.Pane().Demand()
+	demand := s.Pane().Demand() | model.SubjectHistory
 	if m, ok := s.Mode.(console.Demander); ok {
 		demand |= m.Demand()
 	}

@@ -39,6 +39,8 @@ var Slow = []*Statement{
 type Cadence struct {
 	Hidden, Visible time.Duration
 	Rows            int
+	// History is how often it is read for model.SubjectHistory; 0 means never.
+	History time.Duration
 	// When, if set, must hold for the subject to be read while hidden.
 	When func(*model.Sample) bool
 	// Unless, if set, skips the read when it would block on a stalled server and delay the other subjects.
@@ -97,6 +99,17 @@ func (c *Cadence) Due(visible bool, sample *model.Sample, before LastRead, now t
 	}
 	return every > 0 && now.Sub(before.At) >= every
 }
+
+// DueForHistory reports whether the subject should be read for a later comparison. That can wait out a pile-up.
+func (c *Cadence) DueForHistory(needed model.Subject, sample *model.Sample, before LastRead, now time.Time) bool {
+	if needed&model.SubjectHistory == 0 || c.History == 0 || sample == nil || piledUp(sample) {
+		return false
+	}
+	return now.Sub(before.At) >= max(c.History, historyFactor*before.Took)
+}
+
+// historyFactor keeps a reading that nobody looks at from taking more than a hundredth of the time.
+const historyFactor = 100
 
 func expensiveInterval(sample *model.Sample, before LastRead) time.Duration {
 	least := min(expensiveFactor*before.Took, maxExpensiveInterval)

@@ -32,7 +32,7 @@ func digestsSQL(more string) string {
 // Digests reads performance_schema's statement summary.
 var Digests = &Statement{
 	Name: "digests", Subject: model.SubjectDigests, Grant: "SELECT ON performance_schema.*",
-	Cadence: Cadence{Visible: 4800 * time.Millisecond, Rows: digestRows, Expensive: true},
+	Cadence: Cadence{Visible: 4800 * time.Millisecond, History: 25 * time.Second, Rows: digestRows, Expensive: true},
 	Forms: []Form{
 		{
 			Flavours: MySQLFamily, Since: 80000, PerfS: true, Columns: digestColumns,

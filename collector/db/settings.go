@@ -8,11 +8,14 @@ import (
 	"github.com/galeratop/galeratop/model/settings"
 )
 
-// Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs only on demand,
-// and once for a server whose way of starting is in question.
+// Settings reads all global variables and their origins. At about 700 rows and 60 KB, it runs on demand,
+// rarely for a console, and once for a server whose way of starting is in question.
 var Settings = &Statement{
 	Name: "settings", Subject: model.SubjectSettings,
-	Cadence: Cadence{Visible: 10 * time.Second, Hidden: 24 * time.Hour, When: addressOriginMatters, Prompted: reconnected},
+	Cadence: Cadence{
+		Visible: 10 * time.Second, Hidden: 24 * time.Hour, History: 5 * time.Minute,
+		When: addressOriginMatters, Prompted: reconnected,
+	},
 	Start: func(s *model.Sample) {
 		s.Slow.Settings = &model.Settings{Rows: make(map[string]model.Assignment, 800)}
 	},

@@ -110,13 +110,13 @@ const (
 	findingSize = 2 << 10
 	backendSize = 256
 	memberSize  = 64
+	digestSize  = 200 // without its texts
 	settingSize = 120 // a setting with its name
 )
 
-// strip takes from a copy of a sample what Pack has kept of it, and the digests and summaries, whose pane keeps its
-// own totals.
+// strip takes from a copy of a sample what Pack has kept of it, and the summaries, whose pane keeps its own totals.
 func strip(s *model.Sample) {
-	s.Processes.Rows, s.Slow.Digests = nil, nil
+	s.Processes.Rows = nil
 	s.Slow.DropSummaries()
 	if t := s.Slow.Transactions; t != nil {
 		t = new(*t)
@@ -131,14 +131,16 @@ func share(s, before *model.Sample) (size int) {
 	}
 	if v, old := s.Slow.Variables, before.Slow.Variables; v != nil && v != old {
 		if old != nil && maps.Equal(v.Values, old.Values) {
-			s.Slow.Variables = old
+			s.Slow.Variables = new(*v) // Its time says until when the values held.
+			s.Slow.Variables.Values = old.Values
 		} else {
 			size += settingSize * len(v.Values)
 		}
 	}
 	if v, old := s.Slow.Settings, before.Slow.Settings; v != nil && v != old {
 		if old != nil && maps.Equal(v.Rows, old.Rows) {
-			s.Slow.Settings = old
+			s.Slow.Settings = new(*v)
+			s.Slow.Settings.Rows = old.Rows
 		} else {
 			size += 2 * settingSize * len(v.Rows)
 		}
@@ -153,7 +155,26 @@ func share(s, before *model.Sample) (size int) {
 	if ids := s.Slow.OSThreads; ids != nil && ids != before.Slow.OSThreads {
 		size += 32 * len(ids.Of)
 	}
-	return size + sizeOfLocks(s, before)
+	return size + sizeOfLocks(s, before) + shareDigests(s, before.Slow.Digests)
+}
+
+// digestsApart is the least time between two kept readings of digests. An open pane reads them far more often.
+const digestsApart = 10 * time.Second
+
+// shareDigests repeats the last kept reading until it is time for another, and returns the size of a new one.
+func shareDigests(s *model.Sample, old *model.Digests) (size int) {
+	d := s.Slow.Digests
+	if d == nil {
+		return 0
+	}
+	if old != nil && d.At.Sub(old.At).Abs() < digestsApart {
+		s.Slow.Digests = old
+		return 0
+	}
+	for i := range d.Rows {
+		size += digestSize + len(d.Rows[i].Text) + len(d.Rows[i].Sample)
+	}
+	return size
 }
 
 // sizeOfLocks estimates the readings about locks that are new in a sample.

@@ -23,6 +23,9 @@ type topDetail struct {
 	p    *top
 	row  topRow
 	gone bool
+	// under is the screen that opened it, if that is not the pane. Then nobody else refreshes p.
+	under console.Mode
+	shown *model.Snapshot
 }
 
 func newTopDetail(p *top, r *topRow) *topDetail { return &topDetail{p: p, row: *r} }
@@ -45,6 +48,8 @@ func (m *topDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case k.String() == "e":
 		return m.p.explain(s, &m.row)
+	case k.String() == "esc":
+		s.Mode = m.under
 	case k.String() == "m":
 		m.p.togglePeriod(s)
 	case k.String() == "4" && i >= 0 && m.row.Kind == topsql.Statement:
@@ -80,6 +85,10 @@ func (m *topDetail) follow() {
 }
 
 func (m *topDetail) Body(s *console.Console, width, height int) []string {
+	if m.under != nil && m.shown != s.Snap {
+		m.shown = s.Snap
+		m.p.Refresh()
+	}
 	m.follow()
 	e, p, r := &s.Env, m.p, &m.row
 	lines := []string{e.Rule(width, "Statement", m.heading(), "", "")}

@@ -1,0 +1,114 @@
+// Package changes compares the time before a moment with the time after it, and ranks what changed by its cost.
+// Start at Across.
+package changes
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/topsql"
+)
+
+// Past yields the snapshots after one time and up to another, oldest first. The caller may change their samples.
+type Past func(after, until time.Time) iter.Seq[*model.Snapshot]
+
+// Kind is what has changed.
+type Kind uint8
+
+// The kinds.
+const (
+	Statement Kind = iota
+	Account
+	Rate
+	Setting
+	Schema
+)
+
+// Steps is the number of points that a graph has for each period.
+const Steps = 8
+
+// Row is one change.
+type Row struct {
+	Kind Kind
+	// Name is a statement's normal form, an account or a setting. It is empty for a schema change that was only counted.
+	Name  string
+	Nodes []string // names
+
+	Change        topsql.Change
+	Before, After topsql.Usage
+	Graph         []model.Real // Steps points before the moment, and as many after it
+	Statement     *topsql.Row
+	Metric        metrics.Metric
+
+	// Was and Is are the values of a setting.
+	Was, Is string
+	// A setting or the schema changed between From and To.
+	From, To time.Time
+}
+
+// Cost returns how many more threads are busy than before. It is 0 for what has no time of its own.
+func (r *Row) Cost() float64 { return r.After.Load() - r.Before.Load() }
+
+// Report is what changed across a moment.
+type Report struct {
+	Rows []Row
+	// Unsure are statements that seem to cost more, but were seen too seldom to tell.
+	Unsure        []Row
+	Before, After time.Duration // the time that statements were watched
+	Counted       bool          // the servers counted the statements; otherwise they were sampled
+}
+
+// Across compares the time from a moment until another with as long a time before it, and with a minute at least.
+// oldest is where the past begins.
+func Across(past Past, oldest, moment, until time.Time) *Report {
+	start := moment.Add(-max(until.Sub(moment), time.Minute))
+	if start.Before(oldest) {
+		start = oldest.Add(-time.Nanosecond)
+	}
+	before, after := newPeriod(past, start, moment), newPeriod(past, moment, until)
+	r := &Report{Counted: before.countable() && after.countable()}
+	before.read(past, r.Counted)
+	after.read(past, r.Counted)
+	r.Before, r.After = before.top.Covered(), after.top.Covered()
+	for _, row := range slices.Concat(statements(before, after), accounts(before, after), rates(before, after)) {
+		switch {
+		case row.Change.Certain():
+			r.Rows = append(r.Rows, row)
+		case row.suspect():
+			r.Unsure = append(r.Unsure, row)
+		}
+	}
+	slices.SortFunc(r.Rows, byCost)
+	slices.SortFunc(r.Unsure, byCost)
+	edits := slices.DeleteFunc(Edits(past(start, until)), func(e Row) bool { return !e.To.After(moment) })
+	r.Rows = slices.Insert(r.Rows, placeOfEdits(r.Rows), edits...)
+	return r
+}
+
+func (r *Row) suspect() bool {
+	const leastCalls = 5
+	return r.Kind == Statement && r.Change == topsql.TooFew && r.Before.Calls == 0 && r.After.Calls >= leastCalls
+}
+
+// byCost puts what got worse first.
+func byCost(a, b Row) int {
+	return cmp.Or(
+		lists.FalseFirst(b.Change.Worse(), a.Change.Worse()), cmp.Compare(math.Abs(b.Cost()), math.Abs(a.Cost())),
+		cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Metric, b.Metric),
+		slices.Compare(a.Nodes, b.Nodes),
+	)
+}
+
+// placeOfEdits is the third row at the latest, unless more rows than that cost a whole thread each.
+func placeOfEdits(rows []Row) (place int) {
+	for place < len(rows) && rows[place].Cost() > 0 && (place < 2 || rows[place].Cost() >= 1) {
+		place++
+	}
+	return place
+}

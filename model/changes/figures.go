@@ -1,0 +1,144 @@
+package changes
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/sqltext"
+	"github.com/galeratop/galeratop/model/threads"
+	"github.com/galeratop/galeratop/model/topsql"
+)
+
+func statements(before, after *period) (rows []Row) {
+	periods := [2]*period{before, after}
+	found := [2][]topsql.Row{before.top.Rows(false), after.top.Rows(false)}
+	keyOf := keysOf(slices.Concat(found[0], found[1]))
+	groups := map[string][2][]*topsql.Row{}
+	var whole [2]float64
+	for side := range found {
+		for i := range found[side] {
+			r := &found[side][i]
+			whole[side] += r.All.Load * periods[side].seconds()
+			if r.Kind != topsql.Statement || threads.DefinesTables(r.Text) {
+				continue
+			}
+			key := keyOf(r.Text)
+			group := groups[key]
+			group[side] = append(group[side], r)
+			groups[key] = group
+		}
+	}
+	for key, group := range groups {
+		row := Row{Kind: Statement, Name: key, Statement: slices.Concat(group[1], group[0])[0]}
+		var was, is []model.Real
+		row.Before, was = before.usageOf(group[0], whole[0])
+		row.After, is = after.usageOf(group[1], whole[1])
+		row.Change, row.Graph = topsql.Compare(row.Before, row.After), slices.Concat(was, is)
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// keysOf groups statements under a start that samples have cut. How much of a text is read depends on the pane that
+// was open, and that must not look like a change.
+func keysOf(rows []topsql.Row) func(text string) string {
+	var starts []string
+	for i := range rows {
+		start, cut := strings.CutSuffix(rows[i].Text, sqltext.CutMark)
+		if cut && rows[i].All.AtMost {
+			starts = append(starts, start)
+		}
+	}
+	slices.Sort(starts)
+	return func(text string) string {
+		for _, start := range starts {
+			if strings.HasPrefix(text, start) {
+				return start + sqltext.CutMark
+			}
+		}
+		return text
+	}
+}
+
+func (p *period) usageOf(rows []*topsql.Row, whole float64) (topsql.Usage, []model.Real) {
+	sum := topsql.Usage{Length: p.seconds(), Whole: whole, Sampled: len(rows) == 0 && p.top.MayMiss()}
+	var texts []string
+	for _, r := range rows {
+		u := r.All.Usage(sum.Length)
+		sum.Time, sum.Calls, sum.Sampled = sum.Time+u.Time, sum.Calls+u.Calls, sum.Sampled || u.Sampled
+		texts = append(texts, r.Text)
+	}
+	return sum, p.course.Points(texts)
+}
+
+func accounts(before, after *period) (rows []Row) {
+	for name := range before.accounts {
+		seriesOf(after.accounts, name)
+	}
+	for name := range after.accounts {
+		row := Row{Kind: Account, Name: name}
+		var was, is []model.Real
+		row.Before, was = before.usageOfAccount(name)
+		row.After, is = after.usageOfAccount(name)
+		row.Change, row.Graph = topsql.Compare(row.Before, row.After), slices.Concat(was, is)
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (p *period) usageOfAccount(name string) (topsql.Usage, []model.Real) {
+	account := seriesOf(p.accounts, name)
+	load, graph := account.mean(&p.looks)
+	return topsql.Usage{Length: p.seconds(), Time: load * p.seconds(), Calls: account.calls, Sampled: true}, graph
+}
+
+// leastChange has the metrics that are compared, each with the smallest change that matters.
+var leastChange = map[metrics.Metric]float64{
+	metrics.Replicated: 5, metrics.Questions: 20, metrics.Running: 8,
+	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1,
+}
+
+type nodeRate struct {
+	node   string
+	metric metrics.Metric
+}
+
+func (p *period) addRates(n *model.Node, step int) {
+	for metric := range leastChange {
+		if v := metric.Of(n); v.Known {
+			seriesOf(p.rates, nodeRate{n.Name, metric}).add(step, v.V)
+		}
+	}
+}
+
+// rates gives a metric's mean as the Rate of a Usage.
+func rates(before, after *period) (rows []Row) {
+	usage := func(p *period, rate float64) topsql.Usage {
+		return topsql.Usage{Length: p.seconds(), Calls: rate * p.seconds()}
+	}
+	for key, later := range after.rates {
+		earlier, least := before.rates[key], leastChange[key.metric]
+		if earlier == nil {
+			continue
+		}
+		was, first := earlier.mean(earlier)
+		is, second := later.mean(later)
+		if math.Abs(is-was) < least {
+			continue
+		}
+		row := Row{
+			Kind: Rate, Metric: key.metric, Nodes: []string{key.node}, Graph: slices.Concat(first, second),
+			Before: usage(before, was), After: usage(after, is),
+		}
+		// Not all metrics are counts, so chance is judged in units of the least change.
+		row.Change = topsql.Compare(usage(before, was/least), usage(after, is/least))
+		if key.metric == metrics.Paused { // A pause holds up one writer at least.
+			row.Before.Time, row.After.Time = row.Before.Calls, row.After.Calls
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}

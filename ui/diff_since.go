@@ -1,0 +1,99 @@
+package ui
+
+import (
+	"iter"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/collector/record"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/changes"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
+)
+
+// defaultDiffSpan is how far back the comparison starts if no change was seen and the user has never rewound.
+const defaultDiffSpan = 5 * time.Minute
+
+// openDiff compares across the moment shown. From the present, it asks for the moment.
+func (s *shell) openDiff(*console.Console) tea.Cmd {
+	if s.Paused {
+		s.Mode = &diffMode{of: s, from: s.Snap.At}
+		return nil
+	}
+	now, past := s.Snap.At, s.past.Clone()
+	m := &sinceMode{timeMode: timeMode{of: s}, preset: s.visited}
+	if m.preset.IsZero() {
+		m.preset = now.Add(-min(defaultDiffSpan, now.Sub(past.Time(0))/2))
+	}
+	s.Mode = m
+	return func() tea.Msg {
+		edits := changes.Edits(snapshotsOf(past)(time.Time{}, now))
+		return diffMsg(func() {
+			if len(edits) > 0 {
+				m.preset, m.last = edits[0].From, &edits[0]
+			}
+		})
+	}
+}
+
+// diffMsg applies the result of work that was done in the background.
+type diffMsg func()
+
+func snapshotsOf(past *record.Memory) changes.Past {
+	return func(after, until time.Time) iter.Seq[*model.Snapshot] {
+		return func(yield func(*model.Snapshot) bool) {
+			for i := past.Find(after); i < past.Len() && !past.Time(i).After(until); i++ {
+				if past.Time(i).After(after) && !yield(past.At(i).Snapshot) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// sinceMode asks for the moment to compare across.
+type sinceMode struct {
+	timeMode
+	preset time.Time    // what Enter alone chooses
+	last   *changes.Row // the change that preset is the time of, if any
+}
+
+// Press edits or submits the time.
+func (m *sinceMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+	switch k.String() {
+	case "esc":
+		s.Mode = nil
+	case "enter":
+		at := m.preset
+		if len(m.Text) > 0 {
+			at = m.typed()
+		}
+		m.wrong = at.IsZero() || !at.Before(s.Present().At)
+		if !m.wrong {
+			s.Mode = &diffMode{of: m.of, from: at}
+		}
+	default:
+		m.wrong = false
+		m.Input.Press(k)
+	}
+	return nil
+}
+
+// Footer renders the prompt.
+func (m *sinceMode) Footer(s *console.Console, l *draw.Line) {
+	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "Changes since ")).Fill("", " ", 2)
+	preset := "Enter: " + m.preset.Local().Format(time.TimeOnly)
+	switch {
+	case m.wrong:
+		l.Put(s.St.Crit, "not a past time: try 14:32 or 3m")
+	case len(m.Text) > 0:
+		l.Put(s.St.Dim, "14:32, a date or 3m, and Enter; Esc cancels")
+	case m.last != nil:
+		word, name, _ := describeChange(&s.Env, m.last)
+		l.Clip(s.St.Dim, "14:32 or 3m; "+preset+", "+word+": "+name, l.Left())
+	default:
+		l.Put(s.St.Dim, "14:32, a date or 3m; "+preset)
+	}
+}
