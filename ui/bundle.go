@@ -32,6 +32,7 @@ func (s *shell) bundle() tea.Cmd {
 			last := uint64(0)
 			for i := range past.Len() {
 				p := past.At(i)
+				withoutDigests(p.Snapshot)
 				p.Events = log.Until(p.Snapshot)
 				var now *model.Snapshot
 				if now, last = bundle.WithEventsAfter(p.Snapshot, last); !yield(now) {

@@ -97,9 +97,20 @@ func topAt(past *record.Memory, at time.Time) *topsql.Top {
 	top := topsql.New()
 	top.Past = true
 	for i := past.Find(at.Add(-topsql.Window)); i < past.Len() && !past.Time(i).After(at); i++ {
-		top.Add(past.At(i).Snapshot)
+		top.Add(withoutDigests(past.At(i).Snapshot))
 	}
 	return top
+}
+
+// withoutDigests strips a remembered snapshot of its digests, which only Z needs. They are large, and too far apart
+// for a short window.
+func withoutDigests(s *model.Snapshot) *model.Snapshot {
+	for _, n := range s.Nodes {
+		if n.Sample != nil {
+			n.Sample.Slow.Digests = nil
+		}
+	}
+	return s
 }
 
 // kept is Env.Kept.

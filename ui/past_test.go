@@ -155,7 +155,7 @@ func TestADeployIsNamedAndLeadsToItsStatement(t *testing.T) {
 			snap := s.world.Next()
 			rows := &snap.Nodes[0].Sample.Processes.Rows
 			for k := range uint64(5) {
-				call := model.Process{ID: 9000 + 5*i + k, User: "shop", Command: "Query", Query: "SELECT 1 FROM deployed"}
+				call := model.Process{ID: 9000 + 5*i + k, User: "shop", Command: "Execute", Query: "SELECT 1 FROM deployed"}
 				*rows = append(slices.Clone(*rows), call)
 			}
 			s.feed.ch <- snap

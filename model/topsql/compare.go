@@ -45,7 +45,7 @@ type Change string
 
 // The changes. Samples cannot tell slower calls from more calls, so they never give Slower, Faster or Gone.
 const (
-	Same     Change = ""
+	Same            = Change("")
 	Appeared Change = "new" // in samples, it may have been too fast to be seen before
 	Gone     Change = "gone"
 	Slower   Change = "slower" // each call
