@@ -2,6 +2,7 @@ package ui
 
 import (
 	"iter"
+	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -16,6 +17,9 @@ import (
 // defaultDiffSpan is how far back the comparison starts if no change was seen and the user has never rewound.
 const defaultDiffSpan = 5 * time.Minute
 
+// faultLead is how long before its finding a fault may have begun.
+const faultLead = 5 * time.Second
+
 // openDiff compares across the moment shown. From the present, it asks for the moment.
 func (s *shell) openDiff(*console.Console) tea.Cmd {
 	if s.Paused {
@@ -27,11 +31,16 @@ func (s *shell) openDiff(*console.Console) tea.Cmd {
 	if m.preset.IsZero() {
 		m.preset = now.Add(-min(defaultDiffSpan, now.Sub(past.Time(0))/2))
 	}
+	isNewFault := func(f model.Finding) bool { return f.Kind == model.KindFault && f.Since.After(past.Time(0)) }
+	if i := slices.IndexFunc(s.Snap.Findings, isNewFault); i >= 0 {
+		m.preset, m.beforeFault = s.Snap.Findings[i].Since.Add(-faultLead), true
+	}
 	s.Mode = m
 	return func() tea.Msg {
 		edits := changes.Edits(snapshotsOf(past)(time.Time{}, now))
 		return diffMsg(func() {
-			if len(edits) > 0 {
+			explainsFault := len(edits) > 0 && edits[0].To.After(m.preset.Add(-defaultDiffSpan))
+			if explainsFault || (len(edits) > 0 && !m.beforeFault) {
 				m.preset, m.last = edits[0].From, &edits[0]
 			}
 		})
@@ -58,6 +67,8 @@ type sinceMode struct {
 	timeMode
 	preset time.Time    // what Enter alone chooses
 	last   *changes.Row // the change that preset is the time of, if any
+	// beforeFault says that preset is just before the trouble that lasts now.
+	beforeFault bool
 }
 
 // Press edits or submits the time.
@@ -93,7 +104,9 @@ func (m *sinceMode) Footer(s *console.Console, l *draw.Line) {
 	case m.last != nil:
 		word, name, _ := describeChange(&s.Env, m.last)
 		l.Clip(s.St.Dim, "14:32 or 3m; "+preset+", "+word+": "+name, l.Left())
+	case m.beforeFault:
+		l.Put(s.St.Dim, "14:32 or 3m; "+preset+", before the trouble")
 	default:
-		l.Put(s.St.Dim, "14:32, a date or 3m; "+preset)
+		l.Put(s.St.Dim, "14:32 or 3m; "+preset+"; no change was seen")
 	}
 }

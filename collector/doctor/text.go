@@ -115,8 +115,8 @@ func (p *printer) brief(nodes []Node) {
 	var absent []string
 	for _, c := range fold(nodes, Node.checks) {
 		if c.value.Status == Optional && c.value.purpose != watching {
-			name, _, _ := strings.Cut(strings.TrimSuffix(c.value.Text, " ON *.*"), ": ")
-			absent = lists.AppendNew(absent, name)
+			name, _, _ := strings.Cut(c.value.Text, ": ")
+			absent = lists.AppendNew(absent, strings.TrimSuffix(name, " ON *.*"))
 		}
 	}
 	if absent != nil {

@@ -45,13 +45,21 @@ func Commands(text string) (found []Command) {
 				break
 			}
 			c.To = c.From + at[1]
-			if last := word[len(word)-1:]; strings.Contains(".:;", last) || (c.Shell && last == ",") {
+			last := word[len(word)-1:]
+			endsItem := last == "," && (c.Shell || startsCommand(text[c.To:]))
+			if endsItem || strings.Contains(".:;", last) {
 				break
 			}
 		}
 		found = append(found, c)
 	}
 	return found
+}
+
+func startsCommand(text string) bool {
+	const longestStart = 40
+	at := commandStart.FindStringIndex(text[:min(len(text), longestStart)])
+	return at != nil && at[0] == 0
 }
 
 // Unbroken splits a sentence into what must stay on one line: its commands, and its other words.

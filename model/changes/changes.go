@@ -105,10 +105,14 @@ func byCost(a, b Row) int {
 	)
 }
 
-// placeOfEdits is the third row at the latest, unless more rows than that cost a whole thread each.
-func placeOfEdits(rows []Row) (place int) {
-	for place < len(rows) && rows[place].Cost() > 0 && (place < 2 || rows[place].Cost() >= 1) {
-		place++
+// placeOfEdits returns where settings and schema changes stand, which have no cost of their own: behind the two
+// costliest rows, and behind all that keep a whole thread busy.
+func placeOfEdits(rows []Row) int {
+	for place := range rows {
+		cost := rows[place].Cost()
+		if cost <= 0 || (place >= 2 && cost < 1) {
+			return place
+		}
 	}
-	return place
+	return len(rows)
 }

@@ -32,7 +32,7 @@ func Edits(snapshots iter.Seq[*model.Snapshot]) []Row {
 			last[n.ID] = n.Sample
 		}
 	}
-	rows := slices.DeleteFunc(slices.Clone(all), func(r Row) bool { return r.Name == "" && all.names(&r) })
+	rows := slices.DeleteFunc(slices.Clone(all), func(r Row) bool { return r.Name == "" && all.hasStatementOf(&r) })
 	slices.SortFunc(rows, func(a, b Row) int { return cmp.Or(b.To.Compare(a.To), cmp.Compare(a.Name, b.Name)) })
 	return rows
 }
@@ -54,8 +54,8 @@ func (e *edits) add(node string, r Row) {
 
 func (r *Row) near(o *Row) bool { return o.From.Sub(r.To) < sameEdit && r.From.Sub(o.To) < sameEdit }
 
-// names reports whether the statement is known of a schema change that a counter shows.
-func (e *edits) names(counted *Row) bool {
+// hasStatementOf reports whether a schema change that only a counter shows is also listed with its statement.
+func (e *edits) hasStatementOf(counted *Row) bool {
 	return slices.ContainsFunc(*e, func(r Row) bool { return r.Kind == Schema && r.Name != "" && r.near(counted) })
 }
 

@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -42,13 +43,14 @@ func statements(before, after *period) (rows []Row) {
 	return rows
 }
 
-// keysOf groups statements under a start that samples have cut. How much of a text is read depends on the pane that
-// was open, and that must not look like a change.
+// keysOf gives one key to a statement of which samples have read only the start, and to all that begin like it. How
+// much is read depends on the pane that was open, and that must not look like a change.
 func keysOf(rows []topsql.Row) func(text string) string {
 	var starts []string
 	for i := range rows {
 		start, cut := strings.CutSuffix(rows[i].Text, sqltext.CutMark)
-		if cut && rows[i].All.AtMost {
+		isSampled := rows[i].All.AtMost
+		if isSampled && (cut || !rows[i].Whole) { // a text that is cut between two clauses looks whole
 			starts = append(starts, start)
 		}
 	}
@@ -75,10 +77,9 @@ func (p *period) usageOf(rows []*topsql.Row, whole float64) (topsql.Usage, []mod
 }
 
 func accounts(before, after *period) (rows []Row) {
-	for name := range before.accounts {
-		seriesOf(after.accounts, name)
-	}
-	for name := range after.accounts {
+	names := maps.Clone(before.accounts)
+	maps.Copy(names, after.accounts)
+	for name := range names {
 		row := Row{Kind: Account, Name: name}
 		var was, is []model.Real
 		row.Before, was = before.usageOfAccount(name)

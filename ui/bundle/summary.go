@@ -38,7 +38,7 @@ func (b *bundle) summary() string {
 
 func (b *bundle) incidentLines(x *incident) []string {
 	lines := []string{
-		"Began " + b.beginning(x.period) + ", and " + b.ending(x.period) + ".",
+		"Began " + b.beginning(x.period) + ", and " + b.ending(x.period) + "." + x.remark(),
 		"Cause: " + causeOf(x.mainTrouble()),
 		"Writes: " + b.effectOnWrites(x),
 		"Lost writes: " + b.lossesOf(x),
@@ -59,6 +59,17 @@ func (b *bundle) incidentLines(x *incident) []string {
 		lines = append(lines, "Not all error logs could be read, so this may be incomplete.")
 	}
 	return lines
+}
+
+// remark gives the length of a period, or says why that is not known.
+func (p *period) remark() string {
+	switch {
+	case p.open || p.vagueEnd || p.earliest.IsZero():
+		return ""
+	case p.earliest.Before(p.began):
+		return " The servers had no time to log their end, so only a recording could show the exact start."
+	}
+	return " That is " + humanize.Span(p.ended.Sub(p.began)) + "."
 }
 
 // clock adds the date if it is not that of the title.
