@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// This file alone decides that a node is no longer part of the cluster. Such a node is left out of the snapshots, but it
-// is still polled, so that it is back as soon as it answers or joins.
+// This file alone decides that a node is no longer part of the cluster. Such a node is left out of the snapshots, but
+// it is still polled, so that it is back as soon as it answers or joins.
 
 // viewSlack allows for logs that count whole seconds, and for members that list a node a little longer than its view.
 const viewSlack = 5 * time.Second

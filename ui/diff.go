@@ -291,7 +291,8 @@ func (m *diffMode) Footer(s *console.Console, l *draw.Line) {
 	if r := m.selected(); r != nil && r.Statement != nil {
 		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " open  ").Put(s.St.Key, "e").Put(s.St.Dim, " explain  ")
 	}
-	l.Put(s.St.Key, "[ ] { }").Put(s.St.Dim, " move \""+which+"\"  ").Put(s.St.Key, "Tab").Put(s.St.Dim, " the other end  ")
+	l.Put(s.St.Key, "[ ] { }").Put(s.St.Dim, " move \""+which+"\"  ")
+	l.Put(s.St.Key, "Tab").Put(s.St.Dim, " the other end  ")
 	l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
 	if m.Lines > m.Height && l.Left() >= len("  PgUp PgDn scroll") {
 		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")

@@ -140,9 +140,11 @@ func eventful() *world {
 
 func TestOneKeyTellsWhatChangedSinceTheMomentShown(t *testing.T) {
 	watch(t, eventful(), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(80).Press("@", "40s", "Enter", "Z").Has("What changed from 12:00:40 to now", "over", "▲ db2 donates", "Synced, was Donor", "queries/s on db3")
+		s.Tick(80).Press("@", "40s", "Enter", "Z").
+			Has("What changed from 12:00:40 to now", "over", "▲ db2 donates", "Synced, was Donor", "queries/s on db3")
 		s.Lacks("began to donate").Press("{").Has("from 12:00:30").Press("[").Has("from 12:00:29", "began to donate").Lacks("Synced, was Donor", "▲ db2 donates")
-		s.Press("Tab", "{").Has("from 12:00:29 to 12:00:30", "▲ db2 donates", "Donor/Desynced, was Synced").Lacks("queries/s on db3")
+		s.Press("Tab", "{").
+			Has("from 12:00:29 to 12:00:30", "▲ db2 donates", "Donor/Desynced, was Synced").Lacks("queries/s on db3")
 		s.Press("Esc").Row(0).Has("12:00:40").Press("z", "Z").Row(-1).Has("Changes since", "12:00:40")
 		s.Press("Enter").Has("What changed from 12:00:40 to now")
 	})

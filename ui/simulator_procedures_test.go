@@ -277,7 +277,8 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 		s.showsWithin(time.Minute, "The start of", "Job for mariadb.service failed", "0 of 3 done",
 			"Type shop-prod or abort and Enter (shop-prod to continue")
 		mended.Store(true)
-		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter (shop-prod to continue")
+		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").
+			showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter (shop-prod to continue")
 		s.Press("abort", "Enter").shows("aborted;", "aborted before its end")
 	})
 }

@@ -19,13 +19,15 @@ func TestOnlyAHarmlessChangeOfATableRunsAndOnlyWhereWritesAreTaken(t *testing.T)
 		change     func(world, *result)
 		node, code string
 	}{
-		"it is instant":         {func(world, *result) {}, "db1", ""},
-		"the first node reads":  {func(w world, _ *result) { w.Set(1, "read_only", "ON") }, "db2", ""},
-		"no node is Primary":    {func(w world, _ *result) { w.LoseQuorum() }, "", actions.CodeUnreachable},
-		"something is unknown":  {func(_ world, r *result) { r.Verdict = ddlimpact.Unknown }, "db1", CodeNotHarmless},
-		"a lock is in the way":  {func(_ world, r *result) { r.Verdict = ddlimpact.Stalls }, "db1", CodeNotHarmless},
-		"it rebuilds the table": {func(_ world, r *result) { r.Algorithm, r.Verdict = ddl.Copy, ddlimpact.Stalls }, "db1", CodeNotHarmless},
-		"it writes rows":        {func(_ world, r *result) { r.Kind = ddl.Delete }, "db1", CodeNotHarmless},
+		"it is instant":        {func(world, *result) {}, "db1", ""},
+		"the first node reads": {func(w world, _ *result) { w.Set(1, "read_only", "ON") }, "db2", ""},
+		"no node is Primary":   {func(w world, _ *result) { w.LoseQuorum() }, "", actions.CodeUnreachable},
+		"something is unknown": {func(_ world, r *result) { r.Verdict = ddlimpact.Unknown }, "db1", CodeNotHarmless},
+		"a lock is in the way": {func(_ world, r *result) { r.Verdict = ddlimpact.Stalls }, "db1", CodeNotHarmless},
+		"it rebuilds the table": {
+			func(_ world, r *result) { r.Algorithm, r.Verdict = ddl.Copy, ddlimpact.Stalls }, "db1", CodeNotHarmless,
+		},
+		"it writes rows": {func(_ world, r *result) { r.Kind = ddl.Delete }, "db1", CodeNotHarmless},
 	} {
 		w := actiontest.Group(model.FlavourMariaDB)
 		r := &result{SQL: "alter table t add c int", Schema: "a`b", Kind: ddl.AlterTable, Algorithm: ddl.Instant, Verdict: ddlimpact.Harmless}
@@ -54,7 +56,9 @@ func TestAHarmlessChangeRunsWithTheAlgorithmThatWasForecast(t *testing.T) {
 		added string
 	}{
 		{ddlimpact.Result{SQL: "ALTER TABLE t ADD PRIMARY KEY (a)", Algorithm: ddl.InPlace}, ", ALGORITHM=INPLACE"},
-		{ddlimpact.Result{SQL: "SET STATEMENT a=1 FOR ALTER TABLE t DROP KEY a", Algorithm: ddl.NoCopy}, ", ALGORITHM=NOCOPY"},
+		{
+			ddlimpact.Result{SQL: "SET STATEMENT a=1 FOR ALTER TABLE t DROP KEY a", Algorithm: ddl.NoCopy}, ", ALGORITHM=NOCOPY",
+		},
 		{ddlimpact.Result{SQL: "ALTER TABLE t MODIFY a BIGINT", Algorithm: ddl.Copy}, ""},
 		{ddlimpact.Result{SQL: "create unique index a on t (a)", Algorithm: ddl.NoCopy}, ""},
 		{ddlimpact.Result{SQL: "ALTER TABLE t DROP PARTITION p", Algorithm: ddl.NoCopy, Operation: "drop partition"}, ""},

@@ -75,13 +75,18 @@ func (p Proof) Judge(o *Order) string {
 	case before.Rows.Known && after.Rows.Known:
 		return CodeNotCheap
 	}
+	readsFew := p.Plan != nil && p.Plan.Read <= fewRows && slices.ContainsFunc(p.Plan.Steps, uses)
+	return judgeTime(before, after, readsFew)
+}
+
+// judgeTime decides where rows are not counted. readsFew says that the plan reads few rows through the index.
+func judgeTime(before, after *Timing, readsFew bool) string {
 	change := topsql.Compare(before.usage(), after.usage())
 	switch {
 	case change == topsql.Faster || change == topsql.TooFast:
 		return CodeCheap
 	case before.Sampled || after.Sampled:
 		// Samples cannot show that a call is as slow as it was, since faster calls may come more often.
-		readsFew := p.Plan != nil && p.Plan.Read <= fewRows && slices.ContainsFunc(p.Plan.Steps, uses)
 		if readsFew || change == topsql.Quieter {
 			return CodeCheap
 		}

@@ -211,14 +211,7 @@ func (t *progress) move() Move {
 		return *m
 	}
 	if len(t.left) == 0 {
-		why := "all nodes have been restarted"
-		if len(t.order.Nodes) < len(t.Snapshot.Members().Nodes) && t.order.Setting != nil {
-			why = "the restart is finished"
-		}
-		if stall := t.stallSince(t.procedure.At); stall != "" {
-			why += ", but clients have stalled: " + stall
-		}
-		return t.withSettings(t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: why}))
+		return t.allRestarted()
 	}
 	if t.Session.ReadOnly {
 		return Move{Kind: Refused, Code: "plan-refused", Node: t.left[0], Why: actions.ReadOnly}
@@ -242,6 +235,17 @@ func (t *progress) move() Move {
 		return t.bringUp()
 	}
 	return t.takeDown()
+}
+
+func (t *progress) allRestarted() Move {
+	why := "all nodes have been restarted"
+	if len(t.order.Nodes) < len(t.Snapshot.Members().Nodes) && t.order.Setting != nil {
+		why = "the restart is finished"
+	}
+	if stall := t.stallSince(t.procedure.At); stall != "" {
+		why += ", but clients have stalled: " + stall
+	}
+	return t.withSettings(t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: why}))
 }
 
 // heldUp returns the move if a step has failed, or another console is at work; else nil.

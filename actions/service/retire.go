@@ -68,12 +68,13 @@ func (c *hostCase) drainShift() *traffic.Shift {
 }
 
 func drainLines(c *hostCase) ([]string, error) {
-	var lines []string
-	for _, st := range c.drainShift().Steps {
-		lines = append(lines, "at "+st.Balancer+": "+st.Text)
-	}
-	if lines == nil {
+	steps := c.drainShift().Steps
+	if len(steps) == 0 {
 		return []string{"no load balancer has to be told"}, nil
+	}
+	lines := make([]string, len(steps))
+	for i, st := range steps {
+		lines[i] = "at " + st.Balancer + ": " + st.Text
 	}
 	return lines, nil
 }

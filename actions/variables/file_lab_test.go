@@ -25,13 +25,13 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 	console := actiontest.LabConsole(t, c, "ops", session)
 	hosts := *actiontest.LabHosts(c)
 	hosts.Transport = transport.Transport{Prefix: []string{"env", "NODE={host}"}} // the lab's own passes no input
-	console.Runner.Options.Hosts = hosts
+	console.Options.Hosts = hosts
 	readSettings(console)
 	id := console.NodeID("db2")
 	forecast := func() []settings.Change {
 		readSettings(console)
 		n := console.Latest().Node(id)
-		_, written, err := readOwn(t.Context(), console.Runner.Hosts(), n)
+		_, written, err := readOwn(t.Context(), console.Hosts(), n)
 		actiontest.Must(t, err)
 		return settings.AtRestart(n, written.Values)
 	}
@@ -75,7 +75,7 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 	actiontest.Must(t, node.LaunchAsIs())
 	actiontest.Must(t, node.WaitSynced(t.Context()))
 	console = actiontest.LabConsole(t, c, "ops", session)
-	console.Runner.Options.Hosts, id = hosts, console.NodeID("db2")
+	console.Options.Hosts, id = hosts, console.NodeID("db2")
 	if changes := forecast(); len(changes) > 0 {
 		t.Errorf("after the restart, the next one is said to change %+v", changes)
 	}

@@ -61,7 +61,8 @@ func PlanFile(s *model.Snapshot, session actions.Session, id, node string, e Edi
 	}
 	p.Title, p.Word, p.Steps = "Change the option file of "+n.Name, actions.ConfirmName(s, n), []actions.Step{t.step(n, 0)}
 	if id == RestoreFile {
-		p.Title, p.Steps[0].Text = "Give "+n.Name+" its old option file back", "restore "+settings.OwnFile+operations.KeptSuffix
+		p.Title = "Give " + n.Name + " its old option file back"
+		p.Steps[0].Text = "restore " + settings.OwnFile + operations.KeptSuffix
 	}
 	return p
 }
@@ -94,7 +95,8 @@ func (t *fileTarget) write(ctx context.Context, r *actions.Runner) actions.Outco
 	}
 	if err := f.readBack(ctx, r, n, t.edit); err != nil {
 		undone := t.restore(ctx, r)
-		return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(err.Error(), undone.Text), Ran: append(ran, undone.Ran...)}
+		text := humanize.Join(err.Error(), undone.Text)
+		return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: append(ran, undone.Ran...)}
 	}
 	t.written = f
 	text := f.Own.Path + " has " + t.edit.Name + " = " + displayValue(t.edit.Value) + "."

@@ -336,7 +336,9 @@ func driftingSettings(t *testing.T, c *cluster.Cluster) {
 	// Persisting one option keeps the others in the file.
 	one := s.Node(console.NodeID("db1"))
 	lines := PersistCurrent([]*model.Node{one}, "gcs.fc_factor", files)
-	if len(lines) != 1 || lines[0].Unread || !strings.Contains(lines[0].OptionFile[1], "gcache.size=16M; gmcast.listen_addr=") || !strings.HasSuffix(lines[0].OptionFile[1], "; gcs.fc_factor=0.5") {
+	if len(lines) != 1 || lines[0].Unread ||
+		!strings.Contains(lines[0].OptionFile[1], "gcache.size=16M; gmcast.listen_addr=") ||
+		!strings.HasSuffix(lines[0].OptionFile[1], "; gcs.fc_factor=0.5") {
 		t.Errorf("%+v", lines)
 	}
 }

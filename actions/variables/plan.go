@@ -96,16 +96,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 		subject.restarts = c.needsRestart()
 	}
 	p.Title = c.titleOn(c.nodes)
-	switch {
-	case session.ReadOnly:
-		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
-	case forbidden(subject.name) != nil:
-		p.Reject(forbidden(subject.name))
-	case len(c.nodes) == 0 && subject.node != "":
-		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
-	case len(c.nodes) == 0:
-		p.Reject(actions.NewRefusal("no-primary", "no node that answers is in a Primary Component: choose one node"))
-	}
+	c.rejectImpossible(p)
 	dangers := c.check(p)
 	switch {
 	case old == nil && subject.restarts:
@@ -134,6 +125,19 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 		p.Split()
 	}
 	return p
+}
+
+func (c *settingCase) rejectImpossible(p *actions.Plan) {
+	switch {
+	case p.Session.ReadOnly:
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
+	case forbidden(c.subject.name) != nil:
+		p.Reject(forbidden(c.subject.name))
+	case len(c.nodes) == 0 && c.subject.node != "":
+		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
+	case len(c.nodes) == 0:
+		p.Reject(actions.NewRefusal("no-primary", "no node that answers is in a Primary Component: choose one node"))
+	}
 }
 
 func (c *settingCase) nothingToDo() *actions.Refusal {

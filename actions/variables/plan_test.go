@@ -23,7 +23,9 @@ func groupWithSettings() actiontest.World {
 			"sql_mode": {Value: "STRICT_TRANS_TABLES"}, "init_connect": {}, "log_output": {Value: "FILE"}, "read_only": {Value: "OFF"},
 			"wsrep_node_name": {Value: n.Name}, "version": {Value: "10.11.19-MariaDB", Fixed: true}, "wsrep_max_ws_size": {Value: "2147483647"},
 			"wsrep_node_incoming_address": {Value: "AUTO"}, "default_storage_engine": {Value: "InnoDB"},
-			"wsrep_provider_options": {Value: "gcs.fc_limit = 16; gcs.fc_factor = 1.0; pc.weight = 1; pc.ignore_sb = false; cert.log_conflicts = no; evs.suspect_timeout = PT5S; gcache.size = 128M; pc.recovery = true; gmcast.segment = 0"},
+			"wsrep_provider_options": {Value: "gcs.fc_limit = 16; gcs.fc_factor = 1.0; pc.weight = 1; " +
+				"pc.ignore_sb = false; cert.log_conflicts = no; evs.suspect_timeout = PT5S; " +
+				"gcache.size = 128M; pc.recovery = true; gmcast.segment = 0"},
 		}
 		n.Sample.Slow.Settings = &model.Settings{Reading: model.Reading{At: n.Sample.At}, Traced: true, Rows: rows}
 	}
@@ -80,7 +82,10 @@ func TestASettingIsChangedOnOneNodeOrOnAll(t *testing.T) {
 		{"evs.suspect_timeout", "PT9S", "db1", nil, "db1: SET GLOBAL wsrep_provider_options = 'evs.suspect_timeout=PT9S'", actions.LevelNode, "'evs.suspect_timeout=PT5S'"},
 		{"gcs.fc_limit", "64", "", nil, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'; db2: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'; db3: SET GLOBAL wsrep_provider_options = 'gcs.fc_limit=64'", actions.LevelCluster, "gcs.fc_limit=16"},
 		{"gcs.fc_limit", "64", "", plugin, "db1: SET GLOBAL wsrep_provider_gcs_fc_limit = 64; db2: SET GLOBAL wsrep_provider_gcs_fc_limit = 64; db3: SET GLOBAL wsrep_provider_gcs_fc_limit = 64", actions.LevelCluster, "wsrep_provider_gcs_fc_limit = 16"},
-		{"evs.suspect_timeout", "PT9.5S", "db1", plugin, "db1: SET GLOBAL wsrep_provider_evs_suspect_timeout = 9.5", actions.LevelNode, "= 5;"},
+		{
+			"evs.suspect_timeout", "PT9.5S", "db1", plugin, "db1: SET GLOBAL wsrep_provider_evs_suspect_timeout = 9.5",
+			actions.LevelNode, "= 5;",
+		},
 		{"wsrep_provider_cert_log_conflicts", "yes", "db1", plugin, "db1: SET GLOBAL wsrep_provider_cert_log_conflicts = ON", actions.LevelNode, "= OFF"},
 		// A change that makes more nodes agree needs no waiver.
 		{"gcs.fc_limit", "64", "db1", func(w actiontest.World) {
@@ -168,7 +173,8 @@ func TestASettingIsRefusedWithTheReason(t *testing.T) {
 		}
 	}
 	w := groupWithSettings()
-	if p := Plan(w.Snapshot, actions.Session{ReadOnly: true}, Order{Name: "max_connections", Value: "200", Node: "db1"}); p.Refusal() != actions.ReadOnly {
+	order := Order{Name: "max_connections", Value: "200", Node: "db1"}
+	if p := Plan(w.Snapshot, actions.Session{ReadOnly: true}, order); p.Refusal() != actions.ReadOnly {
 		t.Error(p.Refusal())
 	}
 }

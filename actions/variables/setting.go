@@ -80,8 +80,8 @@ func canonical(name string) string {
 	return name
 }
 
-// serverName returns the variable that changes a setting on a node. For a provider option that is wsrep_provider_options,
-// or its own variable with the plugin.
+// serverName returns the variable that changes a setting on a node. For a provider option that is
+// wsrep_provider_options, or its own variable with the plugin.
 func serverName(n *model.Node, name string) string {
 	if !strings.Contains(name, ".") {
 		return name

@@ -105,7 +105,8 @@ var metadataInfo = &Statement{
 		case IsServerError(err, Denied...):
 			s.Slow.Locks.Blind = "metadata locks not visible: the account lacks PROCESS"
 		case !errors.Is(err, ErrNoForm):
-			s.Slow.Locks.Blind = "metadata locks not visible: reading metadata_lock_info fails; galeratop doctor --details says why"
+			s.Slow.Locks.Blind = "metadata locks not visible: reading metadata_lock_info fails; " +
+				"galeratop doctor --details says why"
 		}
 	},
 }

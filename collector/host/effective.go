@@ -77,14 +77,7 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 		if err != nil && failsOnlyOnProviderPlugin(printed, faults(string(out.Stderr))) {
 			err = nil
 		}
-		if err != nil {
-			e.Faults = faults(string(out.Stderr))
-		} else {
-			e.Faults = lateFaults(string(out.Stderr))
-		}
-		if e.Faults == nil && strings.Contains(string(out.Stdout), "validate-config") { // 5.7 would start before it rejects that
-			e.Faults = r.validate()
-		}
+		e.Faults = r.faultsOf(out, err != nil)
 		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
 			return unknownErr[Effective](&transport.Error{
 				Host: name, Kind: transport.Failed, Command: quote.ShellLine(argv),
@@ -95,6 +88,18 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 		return known(e)
 	}
 	return unknownErr[Effective](last)
+}
+
+func (r *Reader) faultsOf(out *transport.Output, failed bool) []string {
+	found := lateFaults(string(out.Stderr))
+	if failed {
+		found = faults(string(out.Stderr))
+	}
+	// 5.7 would start before it rejects that option.
+	if found == nil && strings.Contains(string(out.Stdout), "validate-config") {
+		return r.validate()
+	}
+	return found
 }
 
 // failsOnlyOnProviderPlugin reports whether --help has objected to nothing but the variables of the provider plugin. It

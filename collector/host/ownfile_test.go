@@ -29,7 +29,8 @@ func readOwnFileAmong(t *testing.T, files map[string]string) (own *OwnFile, dir 
 
 func TestTheOwnFileIsLastInTheLastDirectoryAndKnowsWhatFollows(t *testing.T) {
 	own, dir, err := readOwnFileAmong(t, map[string]string{
-		"my.cnf":                "!includedir DIR/a/\r\n!includedir DIR/b\n[mysqld]\nloose-wait-timeout=5\n!include DIR/my.cnf\n",
+		"my.cnf": "!includedir DIR/a/\r\n!includedir DIR/b\n" +
+			"[mysqld]\nloose-wait-timeout=5\n!include DIR/my.cnf\n",
 		"a/zzz.cnf":             "[mysqld]\nsql_mode=\n",
 		"b/50.cnf":              "# Ansible managed\n[mysqld]\nmax_connections=1\n",
 		"b/zzz.cnf":             "[client]\nmax_connections=2\n[galera]\n  wsrep-provider-options=a=b\n",
@@ -59,11 +60,13 @@ func TestWithoutAnIncludedDirectoryThereIsNoOwnFile(t *testing.T) {
 
 func TestOnlyTheProviderPluginsVariablesAreExcusedAndOnlyWithThePlugin(t *testing.T) {
 	const ofPlugin, other = "mariadbd: unknown variable 'wsrep_provider_gcs_fc_limit=100'", "unknown variable 'x=1'"
-	with, without := map[string][]string{"wsrep_provider": {"ON", "/a.so"}}, map[string][]string{"wsrep_provider": {"/a.so"}}
+	with := map[string][]string{"wsrep_provider": {"ON", "/a.so"}}
+	without := map[string][]string{"wsrep_provider": {"/a.so"}}
 	if !failsOnlyOnProviderPlugin(with, []string{ofPlugin}) {
 		t.Error("a line that the server starts with is a fault")
 	}
-	if failsOnlyOnProviderPlugin(without, []string{ofPlugin}) || failsOnlyOnProviderPlugin(with, []string{ofPlugin, other}) {
+	if failsOnlyOnProviderPlugin(without, []string{ofPlugin}) ||
+		failsOnlyOnProviderPlugin(with, []string{ofPlugin, other}) {
 		t.Error("a line that ends the start is excused")
 	}
 }

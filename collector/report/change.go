@@ -41,7 +41,9 @@ func (r *Report) Compare(with *Report) {
 	r.Since = &Change{At: with.At, Growth: growth(was, is), Trends: trends(with.Checked.Queries, r.Checked.Queries)}
 	if len(r.Checked.Free) == 0 {
 		r.Checked.Gaps = append(r.Checked.Gaps, Gap{
-			What: "when disks will be full", Why: "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege", Checks: []string{ChangeKinds[0].ID},
+			What:   "when disks will be full",
+			Why:    "no server shows its free space; MariaDB does with the DISKS plugin and the FILE privilege",
+			Checks: []string{ChangeKinds[0].ID},
 		})
 	}
 	r.Checked.Findings = append(r.Checked.Findings, r.forecastDisks(with.At, total(is)-total(was))...)

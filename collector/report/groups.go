@@ -36,7 +36,9 @@ type Item struct {
 	Weight float64
 }
 
-var kinds = slices.Concat(check.Kinds(schema.Checks), check.Kinds(servers.Checks), check.Kinds(servers.QueryChecks), ChangeKinds)
+var kinds = slices.Concat(
+	check.Kinds(schema.Checks), check.Kinds(servers.Checks), check.Kinds(servers.QueryChecks), ChangeKinds,
+)
 
 // heading returns the title, with the reason if the finding is lowered.
 func (i *Item) heading() string {

@@ -34,7 +34,7 @@ type Interruption struct {
 
 // interruptions covers the whole logs: a server that loses power in the period may have logged last long before it.
 func (s *study) interruptions(partings []Conclusion) (out []Interruption) {
-	var all []string
+	all := make([]string, 0, len(s.nodes))
 	for _, n := range s.nodes {
 		all, out = append(all, n.name), append(out, s.downtimes(n)...)
 	}
@@ -110,16 +110,7 @@ func (s *study) downtime(n *node, from []*event, fault Fault) Interruption {
 	// Its log just breaks off. Had it lived, it would have logged the next view, and the next start of any node.
 	d.Earliest = slices.MaxFunc([]time.Time{e.At, e.Run.Last}, time.Time.Compare)
 	d.Began = d.Earliest
-	var sign *event
-	for _, other := range s.nodes {
-		next := firstOf(other.events, func(o *event) bool {
-			without := o.Kind == errorlog.Viewed && !o.View.FromSST && !slices.Contains(memberNames(o.View), n.logged)
-			return o.At.After(d.Earliest) && (without || o.Kind == errorlog.Started)
-		})
-		if next != nil && (sign == nil || next.At.Before(sign.At)) {
-			sign = next
-		}
-	}
+	sign := s.signOfDeath(n, d.Earliest)
 	if sign != nil {
 		d.Began = sign.At
 	}
@@ -127,6 +118,20 @@ func (s *study) downtime(n *node, from []*event, fault Fault) Interruption {
 		d.Earliest = sign.At
 	}
 	return d
+}
+
+// signOfDeath returns the first event after a moment that a node would have logged, had it lived.
+func (s *study) signOfDeath(n *node, after time.Time) (sign *event) {
+	for _, other := range s.nodes {
+		next := firstOf(other.events, func(o *event) bool {
+			without := o.Kind == errorlog.Viewed && !o.View.FromSST && !slices.Contains(memberNames(o.View), n.logged)
+			return o.At.After(after) && (without || o.Kind == errorlog.Started)
+		})
+		if next != nil && (sign == nil || next.At.Before(sign.At)) {
+			sign = next
+		}
+	}
+	return sign
 }
 
 // outages returns the times in which all of some nodes were down.

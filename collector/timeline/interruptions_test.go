@@ -26,7 +26,8 @@ func TestAPowerCutIsOneInterruptionWhoseBeginningIsARange(t *testing.T) {
 	a := read(t, Options{Since: BoundAt(second(500))}, db1.source(), db2.source(), db3.source())
 	for _, fault := range []Fault{FaultDied, FaultOutage} {
 		got := interruption(t, a, fault)
-		if len(got.Nodes) != 3 || !got.Earliest.Equal(noon) || !got.Began.Equal(second(600)) || !got.Ended.Equal(second(700)) {
+		if len(got.Nodes) != 3 || !got.Earliest.Equal(noon) ||
+			!got.Began.Equal(second(600)) || !got.Ended.Equal(second(700)) {
 			t.Errorf("want all nodes down from between 0s and 600s until 700s, got %+v", got)
 		}
 	}

@@ -15,13 +15,15 @@ const (
 	programs = `sudo|ssh|systemctl|journalctl|docker|podman|kubectl|pcs|crm|chown|chmod|restorecon|mariadb-check|` +
 		`mysqlcheck|aria_chk|myisamchk|galeratop (?:bundle|check|ddl|doctor|explain|logs|preflight|record|recover|` +
 		`replay|report|rolling|salvage|top|verify|writes)`
-	statements = `SET GLOBAL|GRANT|INSTALL|KILL|(?:ALTER|ANALYZE|CHECK|OPTIMIZE|REPAIR) TABLE|(?:START|STOP) (?:SLAVE|REPLICA)`
+	statements = `SET GLOBAL|GRANT|INSTALL|KILL|(?:ALTER|ANALYZE|CHECK|OPTIMIZE|REPAIR) TABLE|` +
+		`(?:START|STOP) (?:SLAVE|REPLICA)`
 )
 
 var (
 	// A command begins with a program that we advise, with another word before a path or an option, or with SQL.
 	commandStart = regexp.MustCompile(
-		`(?:^|[ (])(?:((?:` + programs + `) |(?:galeratop|mariadbd?|mysqld?|rm|mv|cp|df|du|ls|kill|touch) [-/])|(?:` + statements + `) )`)
+		`(?:^|[ (])(?:((?:` + programs + `) |` +
+			`(?:galeratop|mariadbd?|mysqld?|rm|mv|cp|df|du|ls|kill|touch) [-/])|(?:` + statements + `) )`)
 	// Argument matches a word of a command, with the spaces that it has in quotes.
 	Argument = regexp.MustCompile("(?:'[^']*'|\"[^\"]*\"|`[^`]*`|\\S)+")
 	// proseAgain matches the word with which a sentence goes on after a command.
@@ -47,7 +49,7 @@ func Commands(text string) (found []Command) {
 			c.To = c.From + at[1]
 			last := word[len(word)-1:]
 			endsItem := last == "," && (c.Shell || startsCommand(text[c.To:]))
-			if endsItem || strings.Contains(".:;", last) {
+			if endsItem || strings.ContainsAny(last, ".:;") {
 				break
 			}
 		}

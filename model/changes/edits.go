@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -60,7 +60,7 @@ func (e *edits) hasStatementOf(counted *Row) bool {
 }
 
 func (e *edits) addSettings(n *model.Node, was *model.Sample) {
-	for _, c := range configuration.Edited(&was.Slow, &n.Sample.Slow) {
+	for _, c := range settings.Edited(&was.Slow, &n.Sample.Slow) {
 		e.add(n.Name, Row{Kind: Setting, Name: c.Name, Was: c.Was, Is: c.Is, From: c.From, To: n.Sample.At})
 	}
 }

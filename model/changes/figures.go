@@ -67,7 +67,7 @@ func keysOf(rows []topsql.Row) func(text string) string {
 
 func (p *period) usageOf(rows []*topsql.Row, whole float64) (topsql.Usage, []model.Real) {
 	sum := topsql.Usage{Length: p.seconds(), Whole: whole, Sampled: len(rows) == 0 && p.top.MayMiss()}
-	var texts []string
+	texts := make([]string, 0, len(rows))
 	for _, r := range rows {
 		u := r.All.Usage(sum.Length)
 		sum.Time, sum.Calls, sum.Sampled = sum.Time+u.Time, sum.Calls+u.Calls, sum.Sampled || u.Sampled

@@ -34,7 +34,11 @@ func TestAcknowledgedFindingsMoveDownButStayListed(t *testing.T) {
 		{nil, model.Headline{Level: model.LevelWarning, Text: "db2 is desynced by hand (+1 more)"}, []string{"desync-left", "silent", "even-split"}},
 		{[]Ack{desync}, model.Headline{Level: model.LevelWarning, Text: "db1 is down (+1 more, 1 acknowledged)"}, []string{"silent", "even-split", "desync-left"}},
 		{[]Ack{gone, desync}, model.Headline{Level: model.LevelNotice, Text: "no arbitrator (+2 more, 2 acknowledged)"}, []string{"even-split", "desync-left", "silent"}},
-		{[]Ack{advice, gone, desync}, model.Headline{Level: model.LevelNotice, Text: headline(s).Text + " (3 acknowledged)"}, []string{"desync-left", "silent", "even-split"}},
+		{
+			[]Ack{advice, gone, desync},
+			model.Headline{Level: model.LevelNotice, Text: headline(s).Text + " (3 acknowledged)"},
+			[]string{"desync-left", "silent", "even-split"},
+		},
 	} {
 		got := Acknowledged(s, c.acks)
 		var order []string
@@ -83,7 +87,8 @@ func TestWhatIsCriticalIsAcknowledgedForAnHourAndStaysAWarning(t *testing.T) {
 		t.Errorf("for %s", got)
 	}
 	s.Findings = s.Findings[:1]
-	if got := Acknowledged(s, []Ack{ack}).Headline; got.Level != model.LevelWarning || got.Text != headline(s).Text+" (1 acknowledged)" {
+	if got := Acknowledged(s, []Ack{ack}).Headline; got.Level != model.LevelWarning ||
+		got.Text != headline(s).Text+" (1 acknowledged)" {
 		t.Errorf("%+v", got)
 	}
 	if AckCritical > 2*time.Hour {

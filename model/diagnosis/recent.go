@@ -178,8 +178,8 @@ func findUnusual(v *rule.View) (found []model.Finding) {
 	return found
 }
 
-// isClosedConnection reports whether a line says only that a client has left, was idle or was killed. A pool that closes
-// leaves many, and so do a drain and a kill. If clients suffer from it, the rule connections-cut says so.
+// isClosedConnection reports whether a line says only that a client has left, was idle or was killed. A pool that
+// closes leaves many, and so do a drain and a kill. If clients suffer from it, the rule connections-cut says so.
 func isClosedConnection(line string) bool {
 	closed := strings.Contains(line, "reading communication packets") || strings.Contains(strings.ToLower(line), "killed)")
 	return closed && strings.Contains(line, "Aborted connection")

@@ -41,7 +41,7 @@ func (m Moved) text() string {
 
 // Table returns a header, and a row for each node.
 func (l *Load) Table() [][]string {
-	rows := [][]string{{"busiest"}}
+	rows := append(make([][]string, 0, 1+len(l.Peaks)), []string{"busiest"})
 	for _, g := range gauges {
 		rows[0] = append(rows[0], g.name)
 	}

@@ -47,7 +47,7 @@ type member struct {
 }
 
 func takeover(s *model.Snapshot, day *metrics.Day) Takeover {
-	var cpu, connections []member
+	cpu, connections := make([]member, 0, len(s.Nodes)), make([]member, 0, len(s.Nodes))
 	for _, n := range model.NodesWhere(s.Nodes, (*model.Node).Synced) {
 		minutes := func(m metrics.Metric) []metrics.Minute { return day.Minutes(n.ID, m, s.At) }
 		cpu = append(cpu, member{n, n.HostUsage().Cores.V, minutes(metrics.ServerCores), minutes(metrics.CPU)})

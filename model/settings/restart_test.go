@@ -66,7 +66,8 @@ func TestTheOwnFileChangesOneSettingAndKeepsTheRest(t *testing.T) {
 	if own.Has("gcache.size") || !own.Has("gcs.fc_limit") || !own.Has("wait_timeout") {
 		t.Errorf("it has the wrong settings:\n%s", own)
 	}
-	if got := HiddenOptions("gcache.size = 2G; socket.ssl=yes", own.List()); !slices.Equal(got, []string{"socket.ssl=yes"}) {
+	const others = "gcache.size = 2G; socket.ssl=yes"
+	if got := HiddenOptions(others, own.List()); !slices.Equal(got, []string{"socket.ssl=yes"}) {
 		t.Errorf("it hides %q; want the option that came later", got)
 	}
 	got := own.Without("gcs.fc_limit", "").Without("max_connections", "").Without("gcs.fc_factor", "")

@@ -20,19 +20,32 @@ func TestSnippetsForOptionFileHieraAndAnsible(t *testing.T) {
 		{"wsrep_log_conflicts", "ON", nil, "wsrep_log_conflicts = ON", "wsrep_log_conflicts: 'ON'"},
 		{"long_query_time", "1.50", nil, "long_query_time = 1.50", "long_query_time: '1.50'"},
 		{"sql_mode", "", nil, "sql_mode = ", "sql_mode: ''"},
-		{"init_connect", "SET @a = 'x' # y", nil, `init_connect = "SET @a = 'x' # y"`, `init_connect: '"SET @a = ''x'' # y"'`},
-		{"wsrep_applier_threads", "8", map[string]string{"wsrep_slave_threads": "4"}, "wsrep_slave_threads = 8", "wsrep_slave_threads: 8"},
+		{
+			"init_connect", "SET @a = 'x' # y", nil,
+			`init_connect = "SET @a = 'x' # y"`, `init_connect: '"SET @a = ''x'' # y"'`,
+		},
+		{
+			"wsrep_applier_threads", "8",
+			map[string]string{"wsrep_slave_threads": "4"},
+			"wsrep_slave_threads = 8", "wsrep_slave_threads: 8",
+		},
 		{
 			"gcs.fc_limit", "100",
 			map[string]string{"wsrep_provider_options": "gcache.size=1G;gcs.fc_limit = 16; pc.weight=2;"},
-			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100; pc.weight=2", "wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100; pc.weight=2'",
+			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100; pc.weight=2",
+			"wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100; pc.weight=2'",
 		},
 		{
 			"gcs.fc_limit", "100",
 			map[string]string{"wsrep_provider_options": `"gcache.size=1G"`},
-			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100", "wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100'",
+			"wsrep_provider_options = gcache.size=1G; gcs.fc_limit=100",
+			"wsrep_provider_options: 'gcache.size=1G; gcs.fc_limit=100'",
 		},
-		{"gcs.fc_limit", "100", map[string]string{}, "wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'"},
+		{
+			"gcs.fc_limit", "100",
+			map[string]string{},
+			"wsrep_provider_options = gcs.fc_limit=100", "wsrep_provider_options: 'gcs.fc_limit=100'",
+		},
 		{"time_zone", "+01:00", nil, "default_time_zone = +01:00", "default_time_zone: '+01:00'"},
 		{"server_audit_logging", "ON", nil, "loose_server_audit_logging = ON", "loose_server_audit_logging: 'ON'"},
 	} {
@@ -41,7 +54,8 @@ func TestSnippetsForOptionFileHieraAndAnsible(t *testing.T) {
 			OptionFile: []string{"[mysqld]", c.file}, Hiera: []string{"mysql::server::override_options:", "  mysqld:", "    " + c.yaml},
 			Ansible: []string{"mysqld:", "  " + c.yaml},
 		}
-		if !slices.Equal(got.OptionFile, want.OptionFile) || !slices.Equal(got.Hiera, want.Hiera) || !slices.Equal(got.Ansible, want.Ansible) {
+		if !slices.Equal(got.OptionFile, want.OptionFile) || !slices.Equal(got.Hiera, want.Hiera) ||
+			!slices.Equal(got.Ansible, want.Ansible) {
 			t.Errorf("%s=%s with %v:\n%+v\nwant\n%+v", c.name, c.value, c.written, got, want)
 		}
 	}

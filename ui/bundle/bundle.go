@@ -134,7 +134,8 @@ func (b *bundle) record(ctx context.Context, path string) error {
 			if !b.Since.IsZero() && b.Since.Before(s.At) {
 				b.From = b.Since
 			}
-			b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: "the recording begins: " + verdict(s)})
+			what := "the recording begins: " + verdict(s)
+			b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: what})
 		}
 		// Event numbers start over whenever the recorder restarts.
 		numbered := *s

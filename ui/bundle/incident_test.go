@@ -74,7 +74,8 @@ func TestMaskingKeepsOwnCommandsAndHidesHomes(t *testing.T) {
 	if got := b.planned(&actions.PastRun{Action: service.Start}, command); got != command {
 		t.Errorf("want the command unchanged, got %q", got)
 	}
-	s := &model.Snapshot{Marked: true, Findings: []model.Finding{{Do: []string{"Read /home/ann.lee/x."}, Marks: []model.Mark{}}}}
+	finding := model.Finding{Do: []string{"Read /home/ann.lee/x."}, Marks: []model.Mark{}}
+	s := &model.Snapshot{Marked: true, Findings: []model.Finding{finding}}
 	if got := b.masked(s).Findings[0].Do[0]; strings.Contains(got, "lee") || !strings.HasSuffix(got, "/x.") {
 		t.Errorf("want the path without its owner, got %q", got)
 	}

@@ -185,7 +185,7 @@ var outcomeWords = map[model.LossOutcome]string{
 }
 
 func (b *bundle) lossesOf(x *incident) string {
-	var parts []string
+	parts := make([]string, 0, len(x.losses))
 	for _, l := range x.losses {
 		count := humanize.Count(l.Transactions, "transaction")
 		if l.Incomplete {

@@ -116,7 +116,8 @@ func (b *bundle) timeline() string {
 		if e.repeats > 0 {
 			again = fmt.Sprintf(" (and %s until %s)", humanize.Count(e.repeats, "more time"), e.until.Local().Format(time.TimeOnly))
 		}
-		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n", e.at.Local().Format(form), escapeMarkdown(e.origin()), level, escapeMarkdown(e.what), again)
+		fmt.Fprintf(&out, "| %s | %s | %s%s%s |\n",
+			e.at.Local().Format(form), escapeMarkdown(e.origin()), level, escapeMarkdown(e.what), again)
 	}
 	b.writeContents(&out)
 	return out.String()

@@ -26,8 +26,8 @@ const ddlRunHelp = `
 drained, changed on its own, and returned when it has caught up. If writers cannot be moved, a plain ALTER is proposed,
 with the time for which they wait. Any other ALTER, CREATE or RENAME of a table runs as it is, if it is
 harmless; --max-stall says which stall you accept. Anything else is refused.
-galeratop doctor --details prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or left before
-the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
+galeratop doctor --details prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or
+left before the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
 
 // AlterOptions has the flags of ddl that change a cluster.
 type AlterOptions struct {

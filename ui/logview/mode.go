@@ -63,7 +63,7 @@ var _ console.Fetcher = (*mode)(nil)
 // Press handles a key.
 func (m *mode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	if m.typing {
-		m.pressInSearch(s, k)
+		m.pressInSearch(k)
 		return nil
 	}
 	cmd, found := s.PressAction(k, m.keys())

@@ -15,7 +15,7 @@ func (m *mode) beginSearch(*console.Console) {
 	m.Input, m.typing, m.origin, m.missed = console.Input{}, true, m.cursor, false
 }
 
-func (m *mode) pressInSearch(s *console.Console, k tea.KeyPressMsg) {
+func (m *mode) pressInSearch(k tea.KeyPressMsg) {
 	switch k.String() {
 	case "enter":
 		m.typing = false

@@ -114,7 +114,9 @@ func (m *mode) notes(s *console.Console, n *model.Node) []string {
 			"galeratop doctor --details says what else is needed.",
 		}
 	case m.refused:
-		return []string{s.RedactError(m.err.Error()), "galeratop doctor --details prints the missing sudoers rules; r reads again."}
+		return []string{
+			s.RedactError(m.err.Error()), "galeratop doctor --details prints the missing sudoers rules; r reads again.",
+		}
 	case m.err != nil:
 		return []string{s.RedactError(m.err.Error()) + "; trying again every " + draw.Duration(longestPause) + "."}
 	case m.read && len(m.lines) == 0:

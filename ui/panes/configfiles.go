@@ -29,7 +29,8 @@ var _ console.Fetcher = (*Configuration)(nil)
 
 // Next reads the option files from time to time, so that the pane says what the next restart would change.
 func (p *Configuration) Next(s *console.Console) tea.Cmd {
-	if s.Opt.Files == nil || p.readsFiles || s.Rewound || s.Now().Sub(p.filesRead) < filesInterval || len(s.Snap.Nodes) == 0 {
+	if s.Opt.Files == nil || p.readsFiles || s.Rewound ||
+		s.Now().Sub(p.filesRead) < filesInterval || len(s.Snap.Nodes) == 0 {
 		return nil
 	}
 	p.readsFiles = true
@@ -42,7 +43,8 @@ func (p *Configuration) pendingLines(width int) (lines []string) {
 	e := p.e
 	e.Pending = slices.DeleteFunc(e.Pending, func(o variables.Order) bool {
 		var unwritten, notRunning []*model.Node
-		for _, n := range model.NodesWhere(e.Snap.Members().Nodes, func(n *model.Node) bool { return o.Node == "" || n.ID == o.Node }) {
+		isMeant := func(n *model.Node) bool { return o.Node == "" || n.ID == o.Node }
+		for _, n := range model.NodesWhere(e.Snap.Members().Nodes, isMeant) {
 			if file := e.Files[n.ID].Setting(o.Name); !file.Set || !settings.Agrees(o.Name, o.Value, file.Value) {
 				unwritten = append(unwritten, n)
 			}

@@ -71,8 +71,9 @@ func (p *health) meters(width, height int) []string {
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.Share(), a.Share()) })
-	var lines []string
-	for _, r := range rows[:min(len(rows), most, height)] {
+	rows = rows[:min(len(rows), most, height)]
+	lines := make([]string, 0, len(rows))
+	for _, r := range rows {
 		st := p.e.St.Text
 		if r.Tight() {
 			st = p.e.St.Warn

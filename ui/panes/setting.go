@@ -31,7 +31,8 @@ func SettingKeys(s *console.Console) []console.Action {
 		console.Do("change the setting on all nodes, one after the other", func(s *console.Console) { s.Mode = newSettingPrompt(s, p.chosen(s), "") }, "C").
 			InFooter("on all").Unless(func() string { return whyUnchangeable(s, p) }),
 		console.Do("remove the setting from our option file", func(s *console.Console) { unset(s, p.chosen(s)) }, "delete").
-			Detail("zz-galeratop.cnf, on all nodes").Unless(func() string { return cmp.Or(whyUnchangeable(s, p), s.WhyNoFiles) }),
+			Detail("zz-galeratop.cnf, on all nodes").
+			Unless(func() string { return cmp.Or(whyUnchangeable(s, p), s.WhyNoFiles) }),
 		console.Do("since the start", func(s *console.Console) { s.Mode = &changesMode{under: s.Mode} }, "m").
 			Detail("settings changed while the console ran"),
 	}

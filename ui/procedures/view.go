@@ -213,7 +213,8 @@ func (w *Walkthrough) byHand(e *console.Env, p *console.Page, commands []steps.M
 		if i == w.marked%len(commands) {
 			w.markedLine, mark = p.Height(), e.G.To
 		}
-		p.Verbatim(e.Mark(e.St.Key, mark), e.St.Accent, "on "+c.Node).Command(e.Line(5), e.St.Text, c.Line).Item(e.Line(5), e.St.Dim, c.Why)
+		p.Verbatim(e.Mark(e.St.Key, mark), e.St.Accent, "on "+c.Node).
+			Command(e.Line(5), e.St.Text, c.Line).Item(e.Line(5), e.St.Dim, c.Why)
 	}
 }
 

@@ -50,7 +50,8 @@ func newTop(e *console.Env) *top {
 		Key:     func(r *topRow) table.RowKey { return table.RowKey{Node: r.Key()} },
 		Tie:     func(a, b *topRow) int { return strings.Compare(a.Key(), b.Key()) },
 		Text: func(r *topRow) string {
-			return strings.Join([]string{cmp.Or(r.Text, p.Title(r)), strings.Join(r.Schemas, " "), p.nodeShares(r), p.note(r)}, " ")
+			cells := []string{cmp.Or(r.Text, p.Title(r)), strings.Join(r.Schemas, " "), p.nodeShares(r), p.note(r)}
+			return strings.Join(cells, " ")
 		},
 	}
 	p.List.Default = p.List.CurrentOrFirst

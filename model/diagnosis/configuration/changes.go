@@ -2,12 +2,11 @@ package configuration
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // maxListedChanges limits how many changes one event lists.
@@ -36,63 +35,14 @@ func Changed(old, now *model.Node) (model.Level, string) {
 	return model.LevelNotice, "changed " + text
 }
 
-// Edit is a setting that has another value than at the reading before, which was at From.
-type Edit struct {
-	Name, Was, Is string
-	From          time.Time
-}
-
-// Edited returns the settings that differ between two states of a node, also those that are seldom read.
-func Edited(old, now *model.Slow) (edits []Edit) {
-	add := func(name, was, is string, from time.Time) {
-		if was != is && !selfChanging[name] {
-			edits = append(edits, Edit{name, was, is, from})
-		}
-	}
-	var often map[string]string
-	if a, b := old.Variables, now.Variables; a != nil && b != nil {
-		often = b.Values
-		if b.At.After(a.At) {
-			before, after := withOptions(a), withOptions(b)
-			for name, was := range before {
-				if is, known := after[name]; known {
-					add(name, was, is, a.At)
-				}
-			}
-		}
-	}
-	if a, b := old.Settings, now.Settings; a != nil && b != nil && b.At.After(a.At) {
-		for name, was := range a.Rows {
-			_, covered := often[name]
-			if is, known := b.Rows[name]; known && !covered {
-				add(name, was.Value, is.Value, a.At)
-			}
-		}
-	}
-	return edits
-}
-
-func withOptions(v *model.Variables) map[string]string {
-	all := maps.Collect(maps.All(v.Values))
-	maps.Copy(all, options(v))
-	return all
-}
-
 func options(v *model.Variables) map[string]string {
 	return model.ProviderOptions(v.Values["wsrep_provider_options"])
-}
-
-// selfChanging variables change with the group or the data, not because somebody set them.
-var selfChanging = map[string]bool{
-	"wsrep_provider_options": true, "auto_increment_increment": true, "auto_increment_offset": true, "wsrep_start_position": true,
-	"gtid_slave_pos": true, "gtid_purged": true, "gtid_binlog_pos": true, "gtid_binlog_state": true,
-	"gtid_current_pos": true, "gtid_executed": true, "gtid_owned": true, "timestamp": true,
 }
 
 func changesOf(a, b map[string]string) []string {
 	var out []string
 	for name, value := range b {
-		if was, ok := a[name]; ok && was != value && !selfChanging[name] {
+		if was, ok := a[name]; ok && was != value && !settings.ChangesByItself(name) {
 			out = append(out, fmt.Sprintf("%s from %s to %s", name, cutValue(quotedEmpty(was)), cutValue(quotedEmpty(value))))
 		}
 	}

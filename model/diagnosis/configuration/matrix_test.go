@@ -78,7 +78,8 @@ func TestOptionsOfTheProviderAreOneRowHoweverServersReportThem(t *testing.T) {
 		map[string]string{"wsrep_provider_options": "base_dir = /a/; base_host = 10.0.0.1; debug = no; gcs.fc_limit = 16; pc.ignore_sb = false; ist.recv_addr = 10.0.0.1"},
 		map[string]string{
 			"wsrep_provider_options": "gcs.fc_limit = 64; pc.ignore_sb = false", "wsrep_provider_pc_bootstrap": "OFF",
-			"wsrep_provider_base_dir": "/b/", "wsrep_provider_base_host": "10.0.0.2", "wsrep_provider_debug": "OFF", "wsrep_provider_gcs_fc_limit": "99",
+			"wsrep_provider_base_dir": "/b/", "wsrep_provider_base_host": "10.0.0.2",
+			"wsrep_provider_debug": "OFF", "wsrep_provider_gcs_fc_limit": "99",
 			"wsrep_provider_pc_ignore_sb": "OFF", "wsrep_provider_ist_recv_addr": "10.0.0.2", "wsrep_provider": "/usr/lib/x.so",
 		},
 	))
