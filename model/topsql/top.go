@@ -51,6 +51,8 @@ const (
 type Top struct {
 	// Past means that missing digests will never arrive, as in a replay, so threads are sampled instead.
 	Past bool
+	// From is the time before which no reading of digests is a baseline, so that no count reaches across it.
+	From time.Time
 
 	period   bool // the window never moves
 	tick     uint64
@@ -283,8 +285,8 @@ func (t *Top) node(n *model.Node) *topNode {
 		}
 	}
 	return &topNode{
-		period: t.period,
-		id:     n.ID, name: n.Name, running: make(map[uint64]runningStatement), spare: make(map[uint64]runningStatement),
+		period: t.period, read: t.From,
+		id: n.ID, name: n.Name, running: make(map[uint64]runningStatement), spare: make(map[uint64]runningStatement),
 		count: make(map[topKey]model.Digest), lastCalls: make(map[uint64]lastCall),
 	}
 }
@@ -325,7 +327,7 @@ func (t *Top) awaitsDigests(s *model.Sample) bool {
 func (t *Top) sourceOf(s *model.Sample) (source Source, why, grant string) {
 	digests, p := s.Slow.Digests, &s.Processes
 	switch {
-	case s.Server.PerfSchema == model.On && digests == nil && t.Past:
+	case s.Server.PerfSchema == model.On && t.Past && (digests == nil || t.now.Sub(digests.At) > maxGap):
 		return FromSamples, "the digests of that time were not kept", ""
 	case t.awaitsDigests(s):
 		return Nothing, "its digests are being read", ""

@@ -156,6 +156,7 @@ func rankRecording(ctx context.Context, r *record.Reader, o *topOptions) (*top.R
 		return nil, err
 	}
 	before, after, damage := top.NewSnapshots(true), top.NewSnapshots(true), r.Damage
+	after.Since(turn)
 	until := cmp.Or(period.To, last).Add(time.Millisecond)
 	for s := range r.Between(cmp.Or(period.From, first), until, func(err error) { damage = err }) {
 		switch {

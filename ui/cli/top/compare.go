@@ -50,7 +50,7 @@ func (r *Ranking) Compare(before *Ranking) {
 
 // usage returns the figures of a statement, which is nil if the ranking lacks it.
 func (r *Ranking) usage(s *Statement) topsql.Usage {
-	u := topsql.Usage{Length: Period{r.From, r.To}.seconds(), Whole: r.Seconds, Sampled: r.mayMiss}
+	u := topsql.Usage{Length: r.watched, Whole: r.Seconds, Sampled: r.mayMiss}
 	if s == nil {
 		return u
 	}

@@ -24,7 +24,8 @@ type Ranking struct {
 	Before     *Period      `json:"before,omitempty"` // what it is compared with
 	Notes      []string     `json:"notes,omitempty"`
 	limited    bool
-	mayMiss    bool // a statement can have run without being listed
+	mayMiss    bool    // a statement can have run without being listed
+	watched    float64 // the seconds of the period that the figures cover
 }
 
 // Period is a span of time. An end that is zero is open.
@@ -84,6 +85,7 @@ func isOthers(s *Statement) bool { return s.Text == otherStatements }
 
 func rank(statements []*Statement, p Period, notes []string) *Ranking {
 	r := &Ranking{Version: 1, From: p.From, To: p.To, Distinct: len(statements), Statements: statements, Notes: notes}
+	r.watched = p.seconds()
 	slices.SortFunc(statements, func(a, b *Statement) int {
 		return cmp.Or(cmp.Compare(b.Seconds, a.Seconds), cmp.Compare(a.Text, b.Text))
 	})

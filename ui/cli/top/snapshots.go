@@ -3,6 +3,7 @@ package top
 import (
 	"cmp"
 	"math"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -26,6 +27,9 @@ func NewSnapshots(recorded bool) *Snapshots {
 	return s
 }
 
+// Since leaves out what was counted before a moment.
+func (s *Snapshots) Since(moment time.Time) { s.top.From = moment }
+
 // Add counts the time up to a snapshot.
 func (s *Snapshots) Add(snapshot *model.Snapshot) {
 	s.top.Add(snapshot)
@@ -33,14 +37,18 @@ func (s *Snapshots) Add(snapshot *model.Snapshot) {
 		if !n.Up() {
 			continue
 		}
-		if d := n.Sample.Slow.Digests; d != nil && d.Error == "" {
+		if d := n.Sample.Slow.Digests; d != nil && d.Error == "" && s.isCurrent(d.At, snapshot) {
 			s.period.Include(d.At, d.At)
 		}
-		if p := n.Sample.Slow.Profile; p != nil && len(p.Moments) > 0 {
+		if p := n.Sample.Slow.Profile; p != nil && len(p.Moments) > 0 && s.isCurrent(p.Moments[0].At, snapshot) {
 			s.period.Include(p.Moments[0].At, p.At)
 		}
 	}
 	s.period.Include(snapshot.At, snapshot.At)
+}
+
+func (s *Snapshots) isCurrent(read time.Time, snapshot *model.Snapshot) bool {
+	return read.After(s.top.From) && snapshot.At.Sub(read) <= topsql.Window
 }
 
 // Ranking returns the result so far. Time includes waits for locks, as in a slow log.
@@ -73,7 +81,7 @@ func (s *Snapshots) Ranking() *Ranking {
 		statements, byKey[one.key] = append(statements, one), one
 	}
 	ranking := rank(statements, s.period, s.notes())
-	ranking.mayMiss = s.top.MayMiss()
+	ranking.mayMiss, ranking.watched = s.top.MayMiss(), s.top.Covered().Seconds()
 	return ranking
 }
 
