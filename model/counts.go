@@ -56,6 +56,8 @@ type Counts struct {
 	XAStarts, Inserts, RowsInserted int64
 	// TableChanges counts ALTER, DROP, RENAME and TRUNCATE of tables, also those that were applied for other nodes.
 	TableChanges int64
+	// TableChange is the kind of one of those, such as DROP INDEX. It is empty if there was none.
+	TableChange string
 	// WriteSetBytes is the size of the write-sets that were sent and received.
 	WriteSetBytes int64
 	Reads         Reads
@@ -84,6 +86,7 @@ func (c *Counts) Add(next *Counts) {
 	c.Unaccepted = cmp.Or(next.Unaccepted, c.Unaccepted)
 	c.XAStarts += next.XAStarts
 	c.TableChanges += next.TableChanges
+	c.TableChange = cmp.Or(next.TableChange, c.TableChange)
 	c.Inserts += next.Inserts
 	c.RowsInserted += next.RowsInserted
 	c.WriteSetBytes += next.WriteSetBytes

@@ -51,7 +51,7 @@ func (m *diffMode) change(r *changes.Row, selected bool, width int) []string {
 	const indent, graphWidth = 15, 2*changes.Steps + 1
 	s := m.of
 	st := s.St.Accent
-	if r.Change.Worse() {
+	if r.Worse() {
 		st = s.St.Warn
 	}
 	head, figures := s.Line(width), s.Line(width).To(indent)
@@ -71,6 +71,7 @@ func (m *diffMode) change(r *changes.Row, selected bool, width int) []string {
 var metricNames = map[metrics.Metric]string{
 	metrics.Replicated: "writes/s", metrics.Questions: "queries/s", metrics.Running: "running threads",
 	metrics.Paused: "writers paused", metrics.RecvQueue: "write-sets to apply", metrics.Conflicts: "conflicts/s",
+	metrics.RowsRead: "rows read/s",
 }
 
 var (
@@ -92,7 +93,7 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 		value := func(v string) string { return cmp.Or(e.Setting(r.Name, v), "''") }
 		return "setting", r.Name + " " + value(r.Is) + ", was " + value(r.Was), "on " + nodes + ", " + timeOfEdit(r)
 	case changes.Schema:
-		name = cmp.Or(statements.DigestText(e, r.Name), "a table or index was changed; the statement was not seen")
+		name = cmp.Or(statements.DigestText(e, r.Name), r.Verb+" ran; it was too brief to see on which table")
 		return "schema", name, "on " + nodes + ", " + timeOfEdit(r)
 	case changes.Rate:
 		format := draw.Rate
@@ -105,6 +106,9 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 		return "account", e.User(r.Name), sampledFigures(r)
 	}
 	name = statements.DigestText(e, r.Name)
+	if r.Change == topsql.TooFew {
+		return "suspect", name, "too few samples to be sure; more rows are read since"
+	}
 	if r.Before.Sampled || r.After.Sampled {
 		return sampledWords[r.Change], name, sampledFigures(r)
 	}

@@ -69,6 +69,7 @@ type sinceMode struct {
 	last   *changes.Row // the change that preset is the time of, if any
 	// beforeFault says that preset is just before the trouble that lasts now.
 	beforeFault bool
+	tooEarly    bool // the time that was typed is before all that is remembered
 }
 
 // Press edits or submits the time.
@@ -81,7 +82,9 @@ func (m *sinceMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		if len(m.Text) > 0 {
 			at = m.typed()
 		}
-		m.wrong = at.IsZero() || !at.Before(s.Present().At)
+		oldest := m.of.past.Time(0)
+		m.tooEarly = !at.IsZero() && at.Before(oldest)
+		m.wrong = at.Before(oldest) || !at.Before(s.Present().At)
 		if !m.wrong {
 			s.Mode = &diffMode{of: m.of, from: at}
 		}
@@ -97,6 +100,8 @@ func (m *sinceMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, "Changes since ")).Fill("", " ", 2)
 	preset := "Enter: " + m.preset.Local().Format(time.TimeOnly)
 	switch {
+	case m.wrong && m.tooEarly:
+		l.Put(s.St.Crit, "nothing is remembered before "+m.of.past.Time(0).Local().Format(time.TimeOnly))
 	case m.wrong:
 		l.Put(s.St.Crit, "not a past time: try 14:32 or 3m")
 	case len(m.Text) > 0:

@@ -163,7 +163,8 @@ func TestADeployIsNamedAndLeadsToItsStatement(t *testing.T) {
 			s.feed.ch <- snap
 			time.Sleep(5 * time.Millisecond)
 		}
-		s.Press("Z", "40s", "Enter").Has("select ? from deployed")
+		s.Press("Z", "2h", "Enter").Row(-1).Has("12:00:01")
+		s.Press("Esc", "Z", "40s", "Enter").Has("select ? from deployed")
 		s.Press("Enter").Has("── Statement", "deployed").Press("Esc").Has("What changed")
 	})
 }

@@ -246,6 +246,12 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 	}
 	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
 	c.WriteSetBytes, c.TableChanges = growth(writeSets), growth(tableCommands...)
+	for _, name := range tableCommands {
+		if growth(name) > 0 {
+			c.TableChange = strings.ToUpper(strings.ReplaceAll(strings.TrimPrefix(name, commands), "_", " "))
+			break
+		}
+	}
 	for name, total := range totals {
 		grown := total - before[name]
 		counter, counted := counters[name]

@@ -39,6 +39,8 @@ type Row struct {
 	// Name is a statement's normal form, an account or a setting. It is empty for a schema change that was only counted.
 	Name  string
 	Nodes []string // names
+	// Verb is the kind of a schema change that was only counted, such as DROP INDEX.
+	Verb string
 
 	Change        topsql.Change
 	Before, After topsql.Usage
@@ -84,22 +86,44 @@ func Across(past Past, oldest, moment, until time.Time) *Report {
 			r.Unsure = append(r.Unsure, row)
 		}
 	}
-	slices.SortFunc(r.Rows, byCost)
 	slices.SortFunc(r.Unsure, byCost)
+	if len(r.Unsure) > 0 && hasUnexplainedReads(r.Rows) {
+		r.Rows, r.Unsure = append(r.Rows, r.Unsure[0]), r.Unsure[1:]
+	} else {
+		r.Unsure = slices.DeleteFunc(r.Unsure, func(row Row) bool { return !row.isWorthARemark() })
+	}
+	slices.SortFunc(r.Rows, byCost)
 	edits := slices.DeleteFunc(Edits(past(start, until)), func(e Row) bool { return !e.To.After(moment) })
 	r.Rows = slices.Insert(r.Rows, placeOfEdits(r.Rows), edits...)
 	return r
 }
 
+// suspect reports whether a statement seems to cost more, although that may be chance.
 func (r *Row) suspect() bool {
-	const leastCalls = 5
-	return r.Kind == Statement && r.Change == topsql.TooFew && r.Before.Calls == 0 && r.After.Calls >= leastCalls
+	const leastCalls, leastGrowth = 2, 3
+	if r.Kind != Statement || r.Change != topsql.TooFew {
+		return false
+	}
+	return r.After.Calls >= leastCalls && r.After.Load() >= leastGrowth*r.Before.Load()
 }
+
+func (r *Row) isWorthARemark() bool { return r.Before.Calls == 0 && r.After.Calls >= 5 }
+
+// hasUnexplainedReads reports whether a node reads more rows, which its counters prove, while no statement is known to
+// cost more. The costliest suspect is then the best lead, however seldom it was seen.
+func hasUnexplainedReads(rows []Row) bool {
+	readsMore := func(r Row) bool { return r.Kind == Rate && r.Metric == metrics.RowsRead && r.Change.Worse() }
+	explains := func(r Row) bool { return r.Kind == Statement && r.Change.Worse() }
+	return slices.ContainsFunc(rows, readsMore) && !slices.ContainsFunc(rows, explains)
+}
+
+// Worse reports whether the change costs time, or is suspected to.
+func (r *Row) Worse() bool { return r.Change.Worse() || r.suspect() }
 
 // byCost puts what got worse first.
 func byCost(a, b Row) int {
 	return cmp.Or(
-		lists.FalseFirst(b.Change.Worse(), a.Change.Worse()), cmp.Compare(math.Abs(b.Cost()), math.Abs(a.Cost())),
+		lists.FalseFirst(b.Worse(), a.Worse()), cmp.Compare(math.Abs(b.Cost()), math.Abs(a.Cost())),
 		cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Metric, b.Metric),
 		slices.Compare(a.Nodes, b.Nodes),
 	)

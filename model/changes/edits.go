@@ -43,7 +43,7 @@ type edits []Row
 func (e *edits) add(node string, r Row) {
 	for i := range *e {
 		known := &(*e)[i]
-		if known.Kind == r.Kind && known.Name == r.Name && known.Was == r.Was && known.Is == r.Is && known.near(&r) {
+		if known.subject() == r.subject() && known.near(&r) {
 			known.Nodes = lists.AppendNew(known.Nodes, node)
 			return
 		}
@@ -51,6 +51,8 @@ func (e *edits) add(node string, r Row) {
 	r.Nodes = []string{node}
 	*e = append(*e, r)
 }
+
+func (r *Row) subject() [4]string { return [4]string{r.Name, r.Verb, r.Was, r.Is} }
 
 func (r *Row) near(o *Row) bool { return o.From.Sub(r.To) < sameEdit && r.From.Sub(o.To) < sameEdit }
 
@@ -78,7 +80,7 @@ func (e *edits) addSchema(n *model.Node, was *model.Sample) {
 		}
 	}
 	if c := now.Counts; c != nil && c != was.Counts && c.TableChanges > 0 {
-		add("", c.At.Add(-c.Span), c.At)
+		e.add(n.Name, Row{Kind: Schema, Verb: c.TableChange, From: c.At.Add(-c.Span), To: c.At})
 	}
 	old, read := was.Slow.Digests, now.Slow.Digests
 	if old == nil || read == nil || !read.At.After(old.At) {

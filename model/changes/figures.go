@@ -98,7 +98,7 @@ func (p *period) usageOfAccount(name string) (topsql.Usage, []model.Real) {
 
 // leastChange has the metrics that are compared, each with the smallest change that matters.
 var leastChange = map[metrics.Metric]float64{
-	metrics.Replicated: 5, metrics.Questions: 20, metrics.Running: 8,
+	metrics.Replicated: 5, metrics.Questions: 20, metrics.Running: 8, metrics.RowsRead: 10_000,
 	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1,
 }
 
