@@ -48,6 +48,7 @@ type examined struct {
 	// statement.
 	written       model.Num
 	inTransaction model.Flag
+	listed        bool // InnoDB's status has its transaction
 	// autocommit is true if it is proved to be a SELECT outside any transaction. unsorted is true if it is too new for
 	// that proof.
 	autocommit, unsorted bool
@@ -230,7 +231,7 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 	for i := range read.threads {
 		t := &read.threads[i]
 		trx, listed := open[t.ID]
-		t.written = model.Num{V: trx.Modified, Known: listed || !status.Partial}
+		t.listed, t.written = listed, model.Num{V: trx.Modified, Known: listed || !status.Partial}
 		switch {
 		case t.written.V > 0 && t.reads():
 			t.inTransaction = model.On
@@ -270,9 +271,9 @@ func (r *reader) readAutocommit(ctx context.Context, read *reading) error {
 	})
 	for i := range read.threads {
 		t := &read.threads[i]
-		t.inTransaction = cmp.Or(t.inTransaction, inTransaction[t.ID])
-		t.unsorted = err == nil && read.answered.Add(-t.Time).After(r.listMade)
-		t.autocommit = !t.unsorted && inTransaction[t.ID] == model.Off && t.written.V == 0
+		if err == nil {
+			t.sortBy(inTransaction[t.ID], !read.answered.Add(-t.Time).After(r.listMade))
+		}
 		if errors.Is(err, cost.ErrRefused) && t.written == model.N(0) { // beside a long queue, only writes show one
 			t.inTransaction = model.Off
 		}
@@ -281,6 +282,28 @@ func (r *reader) readAutocommit(ctx context.Context, read *reading) error {
 		return err
 	}
 	return nil
+}
+
+// sortBy takes what INNODB_TRX says of the thread, which is Unknown if it has no row. listIsNewer is true if that list
+// was made after the statement began. A transaction in it outweighs the earlier lack of one in InnoDB's status.
+func (t *thread) sortBy(row model.Flag, listIsNewer bool) {
+	if t.inTransaction == model.Unknown || (listIsNewer && row == model.On) {
+		t.inTransaction = row
+	}
+	rowIsDue := row == model.Unknown && (t.listed || t.isStarting())
+	t.unsorted = !listIsNewer || rowIsDue
+	t.autocommit = !t.unsorted && row == model.Off && t.written.V == 0
+}
+
+// startingStates are those that a statement passes before InnoDB knows of it.
+var startingStates = []string{
+	"", "starting", "init", "checking permissions", "opening tables", "after opening tables", "system lock",
+	"table lock", "optimizing", "statistics", "preparing",
+}
+
+// isStarting reports whether a starved server may just not have got to the statement's tables yet.
+func (t *thread) isStarting() bool {
+	return t.Time < time.Second && slices.Contains(startingStates, strings.ToLower(t.State))
 }
 
 // markCalls finds the threads of a reading that show a sign of running inside a CALL.
