@@ -107,7 +107,7 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 	}
 	name = statements.DigestText(e, r.Name)
 	if r.Change == topsql.TooFew {
-		return "suspect", name, "too few samples to be sure; more rows are read since"
+		return "suspect", name, "few samples, but more rows are read since"
 	}
 	if r.Before.Sampled || r.After.Sampled {
 		return sampledWords[r.Change], name, sampledFigures(r)

@@ -67,3 +67,14 @@ func TestABriefSchemaChangeIsKnownByItsKind(t *testing.T) {
 		t.Errorf("got %+v, want one DROP INDEX", r.Rows)
 	}
 }
+
+func TestALumpOfWorkIsNoChangeOfARate(t *testing.T) {
+	r := across(func(second int, n *model.Node) {
+		if second > deployAt+20 {
+			n.Sample.Slow.Usage.RowsRead = model.R(60_000)
+		}
+	})
+	if len(r.Rows) > 0 {
+		t.Errorf("got %+v, want no change for one scan", r.Rows)
+	}
+}

@@ -98,7 +98,7 @@ func (p *period) usageOfAccount(name string) (topsql.Usage, []model.Real) {
 
 // leastChange has the metrics that are compared, each with the smallest change that matters.
 var leastChange = map[metrics.Metric]float64{
-	metrics.Replicated: 5, metrics.Questions: 20, metrics.Running: 8, metrics.RowsRead: 10_000,
+	metrics.Replicated: 5, metrics.Questions: 5, metrics.Running: 8, metrics.RowsRead: 10_000,
 	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1,
 }
 
@@ -134,8 +134,9 @@ func rates(before, after *period) (rows []Row) {
 			Kind: Rate, Metric: key.metric, Nodes: []string{key.node}, Graph: slices.Concat(first, second),
 			Before: usage(before, was), After: usage(after, is),
 		}
-		// Not all metrics are counts, so chance is judged in units of the least change.
-		row.Change = topsql.Compare(usage(before, was/least), usage(after, is/least))
+		// Not all metrics are counts, and work comes in lumps, so chance is judged in units of a typical lump.
+		unit := max(least, (lump(first, was, before)+lump(second, is, after))/2)
+		row.Change = topsql.Compare(usage(before, was/unit), usage(after, is/unit))
 		if key.metric == metrics.Paused { // A pause holds up one writer at least.
 			row.Before.Time, row.After.Time = row.Before.Calls, row.After.Calls
 		}
@@ -143,3 +144,21 @@ func rates(before, after *period) (rows []Row) {
 	}
 	return rows
 }
+
+// lump estimates how much one independent event adds to a sum, such as the rows of one scan, from how much the steps of
+// its graph vary. For events that come at random, that is the variance of a step's sum divided by its mean.
+func lump(graph []model.Real, mean float64, p *period) float64 {
+	var squares, steps float64
+	for _, point := range graph {
+		if point.Known {
+			squares, steps = squares+(point.V-mean)*(point.V-mean), steps+1
+		}
+	}
+	if mean <= 0 || steps < 2 {
+		return 0
+	}
+	return squares / (steps - 1) / mean * max(p.seconds()/steps, countersApart)
+}
+
+// countersApart is the seconds between two readings of most counters. Shorter steps repeat one reading.
+const countersApart = 10
