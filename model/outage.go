@@ -32,6 +32,8 @@ type Outage struct {
 	Probe   Probe     `json:"probe,omitempty"` // that killed its container
 	// Ready is true if the server runs, and its log shows that it has joined and takes clients.
 	Ready bool `json:"ready,omitempty"`
+	// Opened is when it began to take them, or zero if its log does not go back so far.
+	Opened time.Time `json:"-"`
 	// Failures counts the starts in a row that failed.
 	Failures int      `json:"failures,omitempty"`
 	Unread   []string `json:"unread,omitempty"` // what could not be read, and why

@@ -130,7 +130,8 @@ type Run struct {
 	Clues []Clue
 	Links []BrokenLink
 
-	heardFailure bool // it has logged that its donor's transfer failed
+	heardFailure bool      // it has logged that its donor's transfer failed
+	opened       time.Time // when it began to accept connections
 }
 
 // Clue is a line that may explain a failure.

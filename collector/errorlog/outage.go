@@ -29,7 +29,9 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	}
 	if state == model.OutageRunning {
 		o.State, r = h.whileRunning(node, r, events, now)
-		o.Ready = run.serves()
+		if o.Ready = run.serves(); o.Ready {
+			o.Opened = run.opened
+		}
 	}
 	if o.State == model.OutageStuck && r.is("no-donor") && awaitsItsTurn(node, run, others, now) {
 		o.State, r = model.OutageRunning, Reason{}

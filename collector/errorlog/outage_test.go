@@ -132,6 +132,12 @@ func TestAServerIsReadyOnlyBetweenItsStartAndItsStop(t *testing.T) {
 	}
 }
 
+func TestAnOutageSaysWhenTheServerOpenedItsPort(t *testing.T) {
+	if o := outageAfter(memberLog("[Note] nothing"), true); !o.Opened.Equal(secondOfTheDay(10*3600 + 1800)) {
+		t.Errorf("%+v", o)
+	}
+}
+
 func TestTheErrorThatHasLedToAVoteIsQuoted(t *testing.T) {
 	const (
 		vote   = "WSREP: Inconsistency detected: Inconsistent by consensus on 2e3fc497-04bf-11f2-9a87-fbd4237cda41:14"

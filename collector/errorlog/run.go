@@ -225,7 +225,7 @@ func (p *reader) synced() {
 
 func (p *reader) ready() {
 	r := p.current()
-	r.ready = true
+	r.ready, r.opened = true, p.line.At
 	if r.synced || !r.galera && r.Whole {
 		r.Joined, r.Clues = true, nil
 	}

@@ -179,3 +179,13 @@ func TestAMemberThatRunsBehindAClosedPortIsNotSaidToHaveCrashed(t *testing.T) {
 		checkTitle(t, "a closed port", f, facts)
 	}
 }
+
+func TestAJoinerThatHasJustOpenedItsPortIsNotBehindAFirewall(t *testing.T) {
+	three := []string{"db1", "db2", "db3"}
+	joiner := failing("db3", model.LinkDown, model.FailRefused, time.Second)
+	f := findingOf(diagnoseHosts(model.Snapshot{
+		Nodes:   []*model.Node{modeltest.Synced("db1", three...), modeltest.Synced("db2", three...), joiner},
+		Outages: []model.Outage{{Node: joiner.ID, State: model.OutageRunning, Ready: true, Opened: modeltest.Noon}},
+	}), "silent")
+	checkTitle(t, "a port that has just opened", f, "db3 starting SST")
+}

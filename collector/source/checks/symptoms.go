@@ -55,8 +55,8 @@ func failsToJoin(s *model.Snapshot, n *model.Node) bool {
 	return cause == nil || cause.Rank != errorlog.Root || o.Rivals != nil
 }
 
-func silentButRuns(_ *model.Snapshot, n *model.Node) bool {
-	return judge.IsMember(n) && n.Link == model.LinkDown && n.Absent() && n.Pod == nil
+func silentButRuns(s *model.Snapshot, n *model.Node) bool {
+	return judge.IsMember(n) && n.Link == model.LinkDown && n.Absent() && n.Pod == nil && !judge.ReceivesData(s, n)
 }
 
 func logsItsFailures(s *model.Snapshot, n *model.Node) bool {
@@ -125,23 +125,35 @@ func (c *Site) port() source.Source {
 	return following(c, silentButRuns, &source.Of[model.Port]{
 		ID: "port",
 		Read: func(ctx context.Context, j source.Job, open *model.Port) error {
-			switch _, port, err := net.SplitHostPort(j.Node.Address); {
-			case err != nil:
+			_, port, err := net.SplitHostPort(j.Node.Address)
+			if err != nil {
 				return source.ErrNotApplicable
-			case c.answers(ctx, j.Node, j.Node.Address):
-				*open = model.PortOwn
-			case c.answers(ctx, j.Node, net.JoinHostPort("127.0.0.1", port)):
-				*open = model.PortLoopback
-			default:
-				*open = model.PortUnknown
 			}
+			onHost := func(address string) func() bool {
+				return func() bool { return c.answers(ctx, j.Node, address) }
+			}
+			here := func() bool { return c.answers(ctx, j.Node, "") }
+			*open = whereOpen(here, onHost(j.Node.Address), onHost(net.JoinHostPort("127.0.0.1", port)))
 			return nil
 		},
 		Put: func(j source.Job, open model.Port) { j.Node.Found.Port = open },
 	})
 }
 
-// answers logs in from a node's own host. To open the port and leave would count towards max_connect_errors.
+// whereOpen counts only the logins that fail after another has worked: a joiner may open its port between any two.
+func whereOpen(here, own, loopback func() bool) model.Port {
+	atOwn := own()
+	switch {
+	case !atOwn && !loopback(), here():
+		return model.PortUnknown
+	case atOwn || own():
+		return model.PortOwn
+	}
+	return model.PortLoopback
+}
+
+// answers logs in at an address from a node's own host, or without an address from here. To open the port and leave
+// would count towards max_connect_errors.
 func (c *Site) answers(ctx context.Context, n *model.Node, address string) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -151,8 +163,10 @@ func (c *Site) answers(ctx context.Context, n *model.Node, address string) bool 
 	}
 	name, _ := c.Hosts.Of(n)
 	pool.Detach(cfg)
-	cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return c.Hosts.Transport.DialOn(ctx, name, "tcp", address)
+	if address != "" {
+		cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return c.Hosts.Transport.DialOn(ctx, name, "tcp", address)
+		}
 	}
 	session, err := db.Open(ctx, cfg)
 	if err == nil {

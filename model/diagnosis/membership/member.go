@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -207,12 +208,18 @@ func describeWork(n *model.Node, f *model.Finding) {
 	f.Evidence = append(f.Evidence, rule.Reported(n, "progress", strings.Join(progress.Figures(n.Found.Work), ", ")))
 }
 
-// signsOfService returns what shows that a server out of our reach has not crashed, and is not starting.
+// signsOfService returns what shows that a server out of our reach has not crashed, and is not starting. The last
+// refusal of one that has only just opened its port may be from before that.
 func signsOfService(v *rule.View, n *model.Node) (signs []model.Evidence) {
+	const retriedWithin = 15 * time.Second
+	o := v.OutageOf(n.ID)
+	if judge.ReceivesData(v.Snapshot, n) || (o != nil && v.At.Sub(o.Opened) < retriedWithin) {
+		return nil
+	}
 	if rule.Ruling(v).StillCommits(n.ID) {
 		signs = append(signs, rule.Reported(n, "its write-sets", "the other nodes receive them"))
 	}
-	if o := v.OutageOf(n.ID); o != nil && o.Ready {
+	if o != nil && o.Ready {
 		signs = append(signs, rule.Reported(n, "server process", "runs, and has finished its start"))
 	}
 	return signs
