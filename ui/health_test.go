@@ -27,3 +27,17 @@ func TestHealthFoldsFindingsOfOneKindAndNumbersTheFirstThings(t *testing.T) {
 		s.Press("/", "t", "1", "1", "Enter").Has("shop.t11")
 	})
 }
+
+func TestHeadroomCanBeReadOnASmallScreenFullOfFindings(t *testing.T) {
+	found := &console.Health{}
+	for kind := range 30 {
+		found.Findings = append(found.Findings, model.Finding{Rule: fmt.Sprint("kind", kind), Title: "a fault"})
+	}
+	run := func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) { return found, nil }
+	options := console.Options{Health: []*console.HealthCheck{{Key: "E", Word: "schemas", Desc: "check", Run: run}}}
+	watch(t, cluster(3), options, 80, 24, func(s *screen) {
+		s.Press("9", "E", "y").Tick(1).Line("Headroom").Has("Space")
+		s.Press(" ").Has("CPU", "disk time", "appliers", "flow control").Golden("health-headroom-80x24", false)
+		s.Press("Esc").Has("a fault")
+	})
+}

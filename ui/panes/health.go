@@ -156,6 +156,8 @@ func (p *health) Keys() []console.Action {
 		}
 		return p.WhyNoRow()
 	}))
+	unfold := console.Do("headroom", func(s *console.Console) { s.Mode = &headroomView{p: p} }, "space")
+	keys = append(keys, unfold.Detail("each node's busiest minutes and limits, in full").InFooterIfRoom("headroom"))
 	return append(keys, console.Moves(p)...)
 }
 
@@ -169,8 +171,9 @@ func (p *health) View(width, height int) []string {
 		return nil
 	}
 	lines := append([]string{p.rule(width)}, p.checks(width)...)
-	full := p.preview(p.List.Current(), "Selected", width, max(height/2, height-len(lines)-1-len(p.List.Rows)))
-	p.List.Height = max(0, height-len(lines)-1-len(full))
+	room := height - 1 - len(lines) // the heading of Headroom always has its line
+	full := p.preview(p.List.Current(), "Selected", width, max(height/2, room-1-len(p.List.Rows)))
+	p.List.Height = max(0, room-1-len(full))
 	p.List.Clamp()
 	if len(p.List.Rows) == 0 {
 		text := "Nothing is wrong with the cluster now."
@@ -179,7 +182,7 @@ func (p *health) View(width, height int) []string {
 		}
 		return p.fill(append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String()), width, height)
 	}
-	lines = p.List.Append(lines, p.e.Kit, width, min(len(p.List.Rows)+1, height-len(lines)-len(full)))
+	lines = p.List.Append(lines, p.e.Kit, width, min(len(p.List.Rows)+1, room-len(full)))
 	return p.fill(append(lines, full...), width, height)
 }
 

@@ -3,16 +3,20 @@ package panes
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
+
+	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/headroom"
+	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
 // headroom draws what limits growth. Its parts appear whole or not at all, the most important first.
 func (p *health) headroom(width, height int) []string {
-	if p.load == nil || height < 2 {
+	if p.load == nil || height < 1 {
 		return nil
 	}
 	e := p.e
@@ -21,21 +25,37 @@ func (p *health) headroom(width, height int) []string {
 	for _, note := range p.load.Notes() {
 		figures.Words(e.St.Dim, note)
 	}
-	lines := []string{e.Rule(width, "Headroom", "", "", "")}
+	var lines []string
+	hint := ""
 	for _, part := range [][]string{summary.Lines(), figures.Lines()} {
-		if len(lines)+len(part) <= height {
-			lines = append(lines, part...)
+		if len(lines)+len(part) >= height {
+			hint = "Space shows all of it"
+			continue
 		}
+		lines = append(lines, part...)
 	}
-	lines = append(lines, p.meters(width, height-len(lines))...)
-	if len(lines) == 1 {
-		return nil
-	}
-	return lines
+	heading := []string{e.Rule(width, "Headroom", hint, "", "")}
+	return slices.Concat(heading, lines, p.meters(width, height-1-len(lines)))
 }
 
-// peaks draws the table of the busiest minutes.
+// headroomView covers the pane with Headroom, for which the findings leave no room on a small screen.
+type headroomView struct {
+	console.Scroller
+	p *health
+}
+
+func (m *headroomView) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+	m.Scroller.Press(s, k)
+	return nil
+}
+
+func (m *headroomView) Body(s *console.Console, width, height int) []string {
+	return m.WindowWithMore(&s.Env, m.p.headroom(width, math.MaxInt), width, height)
+}
+
+// peaks draws the table of the busiest minutes. The columns that do not fit go on in another table below it.
 func (p *health) peaks(width int) (lines []string) {
+	const gap = 2
 	rows := p.load.Table()
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
@@ -43,13 +63,18 @@ func (p *health) peaks(width int) (lines []string) {
 			widths[i] = max(widths[i], min(draw.Cells(cell), width/4))
 		}
 	}
-	st := p.e.St.Dim
-	for _, row := range rows {
-		l := p.e.Line(width).To(1)
-		for i, cell := range row {
-			l.Field(st, cell, widths[i], false).Fill("", " ", 2)
+	for from, to := 1, 1; from < len(widths); from = to {
+		for used := 1 + widths[0]; to < len(widths) && (to == from || used+gap+widths[to] <= width); to++ {
+			used += gap + widths[to]
 		}
-		lines, st = append(lines, l.String()), p.e.St.Text
+		st := p.e.St.Dim
+		for _, row := range rows {
+			l := p.e.Line(width).To(1).Field(st, row[0], widths[0], false)
+			for i := from; i < to; i++ {
+				l.Fill("", " ", gap).Field(st, row[i], widths[i], false)
+			}
+			lines, st = append(lines, l.String()), p.e.St.Text
+		}
 	}
 	return lines
 }
