@@ -267,3 +267,12 @@ func TestTheDetailOfAnUnsavedSettingHasTheLinesThatMakeItLast(t *testing.T) {
 		s.Press("y").Row(-1).Has("copy the lines for the option file, Hiera and Ansible")
 	})
 }
+
+func TestAFilterMatchesTheHiddenValueOfASetting(t *testing.T) {
+	w := configured(3, func(_ string, rows map[string]model.Assignment) {
+		rows["init_connect"] = model.Assignment{Value: "SET @tenant = 'meier'"}
+	})
+	watch(t, w, console.Options{Privacy: true}, 160, 40, func(s *screen) {
+		s.Tick(3).Press("7").Tick(1).Press("/", "mei.r", "Enter").Has("init_connect", "1 of").Lacks("meier")
+	})
+}

@@ -43,6 +43,7 @@ type configRow struct {
 	number  uint64 // stable row key for the life of the console
 	group   string // of those that are tuned, or ""
 	rank    int
+	search  string // what a filter matches: the real values, also in privacy mode
 	drifts  []settings.Drift
 	pending []pendingDanger
 }
@@ -89,7 +90,7 @@ func NewConfiguration(e *console.Env) *Configuration {
 		Prefs: e.PrefsFor("configuration"),
 		Key:   func(r *configRow) table.RowKey { return table.RowKey{Thread: r.number} },
 		Tie:   func(a, b *configRow) int { return int(a.number) - int(b.number) },
-		Text:  (*configRow).searchText,
+		Text:  func(r *configRow) string { return r.search },
 		Hide:  func(r *configRow) bool { return p.List.Filter == nil && !configViews[p.view].shows(r) },
 		Tight: true,
 		Note: func(r *configRow) (string, draw.Style) {
@@ -127,6 +128,7 @@ func (p *Configuration) Refresh() {
 		r.Row, r.number = &p.matrix.Rows[i], p.numberOf(p.matrix.Rows[i].Name)
 		r.group, r.rank = tunedPlace(r.Name)
 		p.compare(r)
+		r.search = r.searchText()
 		p.e.RedactRow(r.Row)
 	}
 	slices.SortStableFunc(rows, func(a, b configRow) int {

@@ -23,8 +23,9 @@ type engineView struct {
 }
 
 type engineLine struct {
-	number uint64
-	text   string
+	number      uint64
+	text, shown string // a filter matches the real text, also in privacy mode
+	folded      bool   // privacy hides it, as it does the line before, so only a filter lists it
 }
 
 // engineLayout is all that the lines depend on.
@@ -38,10 +39,11 @@ func newEngineView(base nodeView) console.Pane {
 	v := &engineView{nodeView: base, readings: map[string]db.CounterReading{}}
 	v.Of, v.List = "lines", &table.Table[engineLine]{
 		Columns: []table.Column[engineLine]{{
-			Title: "SHOW ENGINE INNODB STATUS", Min: 25, Cell: func(l *engineLine) (string, draw.Style) { return l.text, "" },
+			Title: "SHOW ENGINE INNODB STATUS", Min: 25, Cell: func(l *engineLine) (string, draw.Style) { return l.shown, "" },
 		}},
 		Key:     func(l *engineLine) table.RowKey { return table.RowKey{Thread: l.number} },
 		Text:    func(l *engineLine) string { return l.text },
+		Hide:    func(l *engineLine) bool { return l.folded && v.List.Filter == nil },
 		Ordered: true,
 	}
 	return v
@@ -63,14 +65,28 @@ func (v *engineView) Refresh() {
 	if now.private != v.shown.private {
 		v.List.Unselect() // a selected line would stay on the screen
 	}
-	var lines []engineLine
-	for _, line := range db.EngineStatusLines(now.text, now.private) {
-		for _, part := range draw.Wrap(line, max(now.width-3, 20), 1000) {
-			lines = append(lines, engineLine{uint64(len(lines)), part})
+	v.shown = now
+	v.List.Set(now.lines())
+}
+
+// lines returns the same lines with and without privacy. Those that it hides all show the note that replaces them.
+func (l engineLayout) lines() (lines []engineLine) {
+	all, shown := db.EngineStatusLines(l.text, false), db.EngineStatusLines(l.text, l.private)
+	from := 0
+	for from < min(len(all), len(shown)) && all[from] == shown[from] {
+		from++
+	}
+	after := len(shown) - from - 1 // the number of lines that follow the note
+	for i, text := range all {
+		for k, part := range draw.Wrap(text, max(l.width-3, 20), 1000) {
+			line := engineLine{number: uint64(len(lines)), text: part, shown: part}
+			if rest := len(all) - i; i >= from && from < len(shown) && (rest > after || text != shown[len(shown)-rest]) {
+				line.shown, line.folded = shown[from], i > from || k > 0
+			}
+			lines = append(lines, line)
 		}
 	}
-	v.shown = now
-	v.List.Set(lines)
+	return lines
 }
 
 func (v *engineView) Keys() []console.Action {
