@@ -57,7 +57,7 @@ func (f *fakeInspector) Inspect(_ context.Context, _ string, _ *model.Server, p 
 		i.Gone = "the thread has ended"
 		return i, nil
 	}
-	if p.Query != "" {
+	if p.Query != "" && p.Query != "SELECT 1" {
 		i.Text = model.StatementText{Text: longStatement, Bytes: int64(len(longStatement))}
 	}
 	i.Trx = model.InspectedTrx{
@@ -232,4 +232,21 @@ func TestWhatAThreadRanIsKept(t *testing.T) {
 	watch(t, w, console.Options{}, 120, 50, func(s *screen) {
 		s.Tick(1).openFirst().Tick(4).Has("Seen here", "2 statements", "SELECT customer_id").Line("DELETE").Has("DELETE FROM orders")
 	})
+}
+
+func TestThePlanOfAStatementThatHasEndedIsNotCalledRunning(t *testing.T) {
+	for name, w := range map[string]*world{
+		"idle": idleTrx(cluster(3)),
+		"next": cluster(3).on("db1", 3, func(n *model.Node) {
+			p := &n.Sample.Processes.Rows[0]
+			p.Query, p.QueryID, p.Time = "SELECT 1", model.N(8), 0
+		}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			watch(t, w, console.Options{Inspector: &fakeInspector{}}, 160, 50, func(s *screen) {
+				s.Tick(1).openFirst().Press("e").Has("of the running statement")
+				s.Tick(4).Has("filesort").Lacks("of the running statement")
+			})
+		})
+	}
 }

@@ -210,8 +210,7 @@ func (i *Inspector) explainText(ctx context.Context, x *Explainer, address strin
 		if x.typed {
 			return x.fromText(ctx, ended)
 		}
-		why = "a call that has ended is planned only with a separate account: set explain in config.toml, " +
-			"or run galeratop explain -e SQL"
+		why = "a plan from the text needs a separate account: set explain in config.toml, or run galeratop explain -e SQL"
 	}
 	if why != "" {
 		x.Refuse(x.withLiveFailure(why))
@@ -432,7 +431,7 @@ func (x *Explainer) explainLiveFailure(err error) string {
 func (x *Explainer) explainFailure(err error) string {
 	switch {
 	case db.IsServerError(err, errNotExplainable, errNotSupported):
-		return "the running statement has no plan right now"
+		return "the server had no plan for the thread"
 	case db.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
 		return "the thread did not return its plan in time: it is waiting for a lock, or hangs"
 	case db.IsServerError(err, errReadOnlyTrx):

@@ -34,11 +34,12 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 		return lines
 	}
 	note, look := p.At.Local().Format("15:04:05"), e.St.Dim
-	if !sameStatement(p.Statement, d.text()) {
+	earlier := !sameStatement(p.Statement, d.text())
+	if earlier {
 		note, look = "for an earlier statement", e.St.Warn
 	}
 	source := p.Source
-	if p.Live && d.gone != "" {
+	if p.Live && (d.gone != "" || earlier || !d.process.Active()) {
 		source = "read while it ran"
 	}
 	lines := []string{e.Rule(width, title, source, note, look)}
