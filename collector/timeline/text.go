@@ -117,6 +117,9 @@ func wrap(text string, width, limit int) (lines []string) {
 		if space := strings.LastIndexByte(line, ' '); len(line) < len(text) && text[len(line)] != ' ' && space > 0 {
 			line = line[:space]
 		}
+		if space := strings.LastIndexByte(line, ' '); space > 0 && humanize.BeforeUnit(text, len(line)+1) {
+			line = line[:space]
+		}
 		lines, text = append(lines, line), strings.TrimLeft(text[max(len(line), 1):], " ")
 	}
 	return lines

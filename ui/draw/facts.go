@@ -3,6 +3,8 @@ package draw
 import (
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/humanize"
 )
 
 // Fact is one line of a section: a name, a value and its style.
@@ -69,7 +71,7 @@ func wrap(text string, width, limit int, whole [][]int) []string {
 	done := 0
 	mayBreak := func(at int) bool {
 		inside := func(part []int) bool { return part[0] < done+at && done+at < part[1] }
-		return !inNumber(text, at) && !slices.ContainsFunc(whole, inside)
+		return !inNumber(text, at) && !humanize.BeforeUnit(text, at) && !slices.ContainsFunc(whole, inside)
 	}
 	for Wider(text, width) {
 		if limit > 0 && len(lines) == limit-1 {

@@ -65,3 +65,14 @@ func TestANumberThatFitsOnALineIsNeverCut(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestANumberStaysWithItsUnit(t *testing.T) {
+	for _, figure := range []string{"50 GiB", "1.2 MiB/s", "812 bytes", "54 ms", "3 minutes", "17 %"} {
+		for width := 12; width < 40; width++ {
+			lines := WrapProse("The copy on db3 needs "+figure+" at the most.", width)
+			if !strings.Contains(strings.Join(lines, "|"), figure) {
+				t.Errorf("in %d cells: %q", width, lines)
+			}
+		}
+	}
+}
