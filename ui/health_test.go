@@ -41,3 +41,9 @@ func TestHeadroomCanBeReadOnASmallScreenFullOfFindings(t *testing.T) {
 		s.Press("Esc").Has("a fault")
 	})
 }
+
+func TestTheColumnsOfHeadroomThatDoNotFitGoOnBelow(t *testing.T) {
+	watch(t, cluster(3), console.Options{}, 60, 24, func(s *screen) {
+		s.Tick(1).Press("9", " ").Has("busiest  CPU", "busiest  flow control")
+	})
+}
