@@ -19,7 +19,6 @@ type Memory struct {
 type past struct {
 	backlog  backlog
 	wrote    time.Time // when write-sets of its own were last seen
-	joined   time.Time // when it was seen to enter the view; zero once it has answered
 	outvoted bool
 }
 
@@ -46,9 +45,6 @@ func (m *Memory) Note(s *model.Snapshot) {
 		if n.side == nil {
 			past.backlog = backlog{}
 		}
-		if n.seen {
-			past.joined = time.Time{}
-		}
 		past.outvoted = past.outvoted && !slices.ContainsFunc(r.sides, func(s *side) bool { return s.lists(n) })
 		n.Found.Outvoted = past.outvoted
 	}
@@ -57,7 +53,7 @@ func (m *Memory) Note(s *model.Snapshot) {
 			return cmp.Compare(a.Status().LastCommitted.V, b.Status().LastCommitted.V)
 		})
 		m.noteLag(side, leader)
-		m.noteWrites(r, side)
+		m.noteWrites(r, side, leader)
 	}
 }
 
@@ -81,13 +77,7 @@ func (m *Memory) noteView(r *Ruling) {
 		}
 	}
 	if len(m.views) > 0 {
-		before := m.views[len(m.views)-1]
-		m.noteOutvoted(before, v)
-		for id := range v {
-			if _, was := before[id]; !was {
-				m.nodes[id].joined = r.now
-			}
-		}
+		m.noteOutvoted(m.views[len(m.views)-1], v)
 	}
 	m.views = append(slices.DeleteFunc(m.views, func(old view) bool { return maps.Equal(old, v) }), v)
 	m.views = m.views[max(len(m.views)-keptViews, 0):]
@@ -131,21 +121,11 @@ const (
 	BusyRate = 1.5
 	// writesVouchFor is how long a write-set speaks for a member that does not answer.
 	writesVouchFor = 10 * time.Second
-	// joinsFor is how long a new member that has not answered yet is taken to be starting. Its view has a seqno too.
-	joinsFor = 30 * time.Second
 )
 
 // noteWrites finds the members that write although they do not answer: theirs are the seqnos that no other accounts for.
-func (m *Memory) noteWrites(r *Ruling, s *side) {
-	// A node that catches up, as a donor does, commits more than the group writes. So the one that was ahead counts.
-	before := func(n *node) float64 {
-		if !n.Rates.Committed.Known {
-			return -1
-		}
-		return float64(n.Status().LastCommitted.V) - n.Rates.Committed.V*n.Rates.Interval.Seconds()
-	}
-	ahead := slices.MaxFunc(s.nodes, func(a, b *node) int { return cmp.Compare(before(a), before(b)) })
-	rest := ahead.Rates.Committed.V
+func (m *Memory) noteWrites(r *Ruling, s *side, leader *node) {
+	rest := leader.Rates.Committed.V
 	var hidden []*node
 	for _, n := range r.nodes {
 		if n.side == s && n.Rates.Replicated.V > 0 {
@@ -158,7 +138,7 @@ func (m *Memory) noteWrites(r *Ruling, s *side) {
 	for _, n := range hidden {
 		past := m.nodes[n.ID]
 		goesOn := rest > 0 && r.now.Sub(past.wrote) <= writesVouchFor
-		if goesOn || (rest >= BusyRate && len(hidden) == 1 && r.now.Sub(past.joined) > joinsFor) {
+		if goesOn || (rest >= BusyRate && len(hidden) == 1) {
 			past.wrote = r.now
 		}
 		n.Wrote = past.wrote
