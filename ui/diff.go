@@ -25,26 +25,40 @@ type diffMode struct {
 	asked   [2]time.Time    // from and to of the last comparison
 	busy    bool
 	refresh time.Time // from when a comparison up to the present is repeated
+	// recent has the last snapshots since fast sampling began.
+	recent []*model.Snapshot
 }
 
 // Demand has the end of the later period read at once.
 func (m *diffMode) Demand() model.Subject {
-	return model.SubjectDigests | model.SubjectSettings | model.SubjectVariables
+	return model.SubjectDigests | model.SubjectProfile | model.SubjectSettings | model.SubjectVariables
+}
+
+func (m *diffMode) keepIfSampled(s *model.Snapshot) {
+	const kept = 30
+	lacksProfile := func(n *model.Node) bool { return n.Up() && n.Sample.Slow.Profile == nil }
+	switch {
+	case !m.to.IsZero(), slices.ContainsFunc(s.Nodes, lacksProfile):
+		m.recent = nil
+	case !slices.Contains(m.recent, s):
+		m.recent = append(m.recent[max(len(m.recent)+1-kept, 0):], s)
+	}
 }
 
 // Next compares in the background, since that unpacks every snapshot of both periods.
 func (m *diffMode) Next(*console.Console) tea.Cmd {
+	m.keepIfSampled(m.of.Present())
 	ends, until := [2]time.Time{m.from, m.to}, m.until()
 	current := ends == m.asked && (!m.to.IsZero() || until.Before(m.refresh))
 	if m.busy || current || m.of.past.Len() == 0 {
 		return nil
 	}
 	m.busy, m.asked = true, ends
-	past := m.of.past.Clone()
+	past, recent := m.of.past.Clone(), slices.Clone(m.recent)
 	return func() tea.Msg {
 		const often, idleShare = 3 * time.Second, 20
 		began := time.Now()
-		report := changes.Across(snapshotsOf(past), past.Time(0), ends[0], until)
+		report := changes.Across(snapshotsOf(past), past.Time(0), ends[0], until, recent)
 		refresh := until.Add(max(often, idleShare*time.Since(began)))
 		return diffMsg(func() {
 			m.show(report)

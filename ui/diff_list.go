@@ -106,8 +106,8 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 		return "account", e.User(r.Name), sampledFigures(r)
 	}
 	name = statements.DigestText(e, r.Name)
-	if r.Change == topsql.TooFew {
-		return "suspect", name, "few samples, but more rows are read since"
+	if r.Suspect {
+		return "suspect", name, fmt.Sprintf("~%.2f threads busy; it may be why more rows are read", r.After.Load())
 	}
 	if r.Before.Sampled || r.After.Sampled {
 		return sampledWords[r.Change], name, sampledFigures(r)

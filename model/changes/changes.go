@@ -47,6 +47,8 @@ type Row struct {
 	Graph         []model.Real // Steps points before the moment, and as many after it
 	Statement     *topsql.Row
 	Metric        metrics.Metric
+	// Suspect is true for a statement that is not proved to cost more, but best explains why more rows are read.
+	Suspect bool
 
 	// Was and Is are the values of a setting.
 	Was, Is string
@@ -67,8 +69,9 @@ type Report struct {
 }
 
 // Across compares the time from a moment until another with as long a time before it, and with a minute at least.
-// oldest is where the past begins.
-func Across(past Past, oldest, moment, until time.Time) *Report {
+// oldest is where the past begins. recent has the last snapshots up to until whose threads were sampled many times a
+// second, if there are any.
+func Across(past Past, oldest, moment, until time.Time, recent []*model.Snapshot) *Report {
 	start := moment.Add(-max(until.Sub(moment), time.Minute))
 	if start.Before(oldest) {
 		start = oldest.Add(-time.Nanosecond)
@@ -82,15 +85,13 @@ func Across(past Past, oldest, moment, until time.Time) *Report {
 		switch {
 		case row.Change.Certain():
 			r.Rows = append(r.Rows, row)
-		case row.suspect():
+		case row.isUnsure():
 			r.Unsure = append(r.Unsure, row)
 		}
 	}
 	slices.SortFunc(r.Unsure, byCost)
-	if len(r.Unsure) > 0 && hasUnexplainedReads(r.Rows) {
-		r.Rows, r.Unsure = append(r.Rows, r.Unsure[0]), r.Unsure[1:]
-	} else {
-		r.Unsure = slices.DeleteFunc(r.Unsure, func(row Row) bool { return !row.isWorthARemark() })
+	if hasUnexplainedReads(r.Rows) {
+		r.addSuspect(before, after, recent)
 	}
 	slices.SortFunc(r.Rows, byCost)
 	edits := slices.DeleteFunc(Edits(past(start, until)), func(e Row) bool { return !e.To.After(moment) })
@@ -98,27 +99,14 @@ func Across(past Past, oldest, moment, until time.Time) *Report {
 	return r
 }
 
-// suspect reports whether a statement seems to cost more, although that may be chance.
-func (r *Row) suspect() bool {
-	const leastCalls, leastGrowth = 2, 3
-	if r.Kind != Statement || r.Change != topsql.TooFew {
-		return false
-	}
-	return r.After.Calls >= leastCalls && r.After.Load() >= leastGrowth*r.Before.Load()
-}
-
-func (r *Row) isWorthARemark() bool { return r.Before.Calls == 0 && r.After.Calls >= 5 }
-
-// hasUnexplainedReads reports whether a node reads more rows, which its counters prove, while no statement is known to
-// cost more. The costliest suspect is then the best lead, however seldom it was seen.
-func hasUnexplainedReads(rows []Row) bool {
-	readsMore := func(r Row) bool { return r.Kind == Rate && r.Metric == metrics.RowsRead && r.Change.Worse() }
-	explains := func(r Row) bool { return r.Kind == Statement && r.Change.Worse() }
-	return slices.ContainsFunc(rows, readsMore) && !slices.ContainsFunc(rows, explains)
+// isUnsure reports whether a statement seems to cost more, although that may be chance.
+func (r *Row) isUnsure() bool {
+	const leastCalls = 5
+	return r.Kind == Statement && r.Change == topsql.TooFew && r.Before.Calls == 0 && r.After.Calls >= leastCalls
 }
 
 // Worse reports whether the change costs time, or is suspected to.
-func (r *Row) Worse() bool { return r.Change.Worse() || r.suspect() }
+func (r *Row) Worse() bool { return r.Change.Worse() || r.Suspect }
 
 // byCost puts what got worse first.
 func byCost(a, b Row) int {

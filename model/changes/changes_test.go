@@ -12,9 +12,10 @@ import (
 
 const deployAt = 30 // seconds
 
+func at(second int) time.Time { return modeltest.HealthyStart.Add(time.Duration(second) * time.Second) }
+
 // across compares a minute in which deployed changes the first node from deployAt on.
-func across(deployed func(second int, n *model.Node)) *Report {
-	at := func(second int) time.Time { return modeltest.HealthyStart.Add(time.Duration(second) * time.Second) }
+func across(deployed func(second int, n *model.Node), recent ...*model.Snapshot) *Report {
 	past := func(after, until time.Time) iter.Seq[*model.Snapshot] {
 		return func(yield func(*model.Snapshot) bool) {
 			for second := range 2*deployAt + 1 {
@@ -29,7 +30,7 @@ func across(deployed func(second int, n *model.Node)) *Report {
 			}
 		}
 	}
-	return Across(past, at(0), at(deployAt), at(2*deployAt))
+	return Across(past, at(0), at(deployAt), at(2*deployAt), recent)
 }
 
 func runSeldom(second int, n *model.Node) {
@@ -76,5 +77,22 @@ func TestALumpOfWorkIsNoChangeOfARate(t *testing.T) {
 	})
 	if len(r.Rows) > 0 {
 		t.Errorf("got %+v, want no change for one scan", r.Rows)
+	}
+}
+
+func TestRecentSamplesOutweighAFewOldOnes(t *testing.T) {
+	var recent []*model.Snapshot
+	for second := 55; second <= 60; second++ {
+		s := &model.Snapshot{At: at(second), Interval: time.Second, Nodes: modeltest.Healthy(second)}
+		call := model.Process{ID: uint64(len(recent)), User: "shop", Command: "Query", Query: "SELECT 1 FROM carts"}
+		modeltest.AddThreads(s.Nodes[0], call)
+		recent = append(recent, s)
+	}
+	r := across(func(second int, n *model.Node) {
+		runSeldom(second, n)
+		n.Sample.Slow.Usage.RowsRead = model.R(400_000)
+	}, recent...)
+	if len(r.Rows) == 0 || !r.Rows[0].Suspect || r.Rows[0].Name != "select ? from carts" {
+		t.Errorf("got %+v, want the statement that runs now as the suspect", r.Rows)
 	}
 }
