@@ -121,6 +121,7 @@ type Conclusion struct {
 	Rivals []model.Rival `json:"rivals,omitempty"`
 
 	laterSide []string // the nodes that went their own way, if histories parted
+	lost      *Loss
 }
 
 // setCause takes nil for a cause that is not known.

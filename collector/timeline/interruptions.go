@@ -18,6 +18,7 @@ const (
 	FaultDied                     // a node crashed or was killed
 	FaultSplit                    // the nodes served apart from the others
 	FaultOutage                   // no node served
+	FaultFounded                  // the nodes began anew while the others were down, maybe without some of their writes
 )
 
 // Interruption is a time in which nodes did not serve as one cluster.
@@ -30,6 +31,14 @@ type Interruption struct {
 	Ended time.Time
 	// Cause is nil unless the logs say why a node died.
 	Cause *errorlog.Cause
+	// Lost is what an SST has overwritten after a split. It is nil unless the logs show that.
+	Lost *Loss
+}
+
+// Loss is the write-sets that only some nodes had.
+type Loss struct {
+	Nodes     []string
+	WriteSets int64
 }
 
 // interruptions covers the whole logs: a server that loses power in the period may have logged last long before it.
@@ -60,7 +69,7 @@ func (s *study) downtimes(n *node) (out []Interruption) {
 			serves = true
 		}
 		switch {
-		case e.State == "SYNCED":
+		case e.State == "SYNCED", len(out) > 0 && out[len(out)-1].isEndedBy(e):
 			if !serves && len(out) > 0 {
 				out[len(out)-1].Ended = e.At
 			}
@@ -73,6 +82,11 @@ func (s *study) downtimes(n *node) (out []Interruption) {
 		}
 	}
 	return out
+}
+
+// isEndedBy reports whether a node that was cut off is Primary again. If it has missed nothing, it logs no new state.
+func (i *Interruption) isEndedBy(e *event) bool {
+	return i.Fault == FaultCutOff && e.Kind == errorlog.Viewed && e.View.Primary
 }
 
 func faultOf(e *event) Fault {
@@ -139,7 +153,9 @@ func outages(nodes []string, downtimes []Interruption) (out []Interruption) {
 	for _, last := range downtimes {
 		o := Interruption{Fault: FaultOutage, Began: last.Began}
 		for _, d := range downtimes {
-			if !slices.Contains(nodes, d.Nodes[0]) || d.Began.After(o.Began) || !d.lastsBeyond(o.Began) {
+			// A server can be back within the second that first shows its death.
+			wasDown := d.lastsBeyond(o.Began) || (d.Ended.Equal(o.Began) && last.Earliest.Before(last.Began))
+			if !slices.Contains(nodes, d.Nodes[0]) || d.Began.After(o.Began) || !wasDown {
 				continue
 			}
 			o.Nodes = lists.AppendNew(o.Nodes, d.Nodes[0])
@@ -160,9 +176,9 @@ func outages(nodes []string, downtimes []Interruption) (out []Interruption) {
 
 func (i *Interruption) lastsBeyond(at time.Time) bool { return i.Ended.IsZero() || i.Ended.After(at) }
 
-// splitOf ends a split brain when all nodes of either side are down.
+// splitOf ends a split brain when all nodes of either side are down. If one side was down from the start, it was none.
 func splitOf(c *Conclusion, all []string, downtimes []Interruption) Interruption {
-	split := Interruption{Fault: FaultSplit, Nodes: c.Nodes, Earliest: c.At, Began: c.At}
+	split := Interruption{Fault: FaultSplit, Nodes: c.Nodes, Earliest: c.At, Began: c.At, Lost: c.lost}
 	if c.laterSide != nil {
 		split.Nodes = c.laterSide
 	}
@@ -172,6 +188,9 @@ func splitOf(c *Conclusion, all []string, downtimes []Interruption) Interruption
 		if !own && o.lastsBeyond(c.At) && split.lastsBeyond(o.Began) {
 			split.Ended = slices.MaxFunc([]time.Time{o.Began, c.At}, time.Time.Compare)
 		}
+	}
+	if split.Ended.Equal(c.At) {
+		split.Fault = FaultFounded
 	}
 	return split
 }

@@ -142,7 +142,9 @@ func (l *lineage) tellFork(f fork) Conclusion {
 	}
 	slices.SortFunc(c.Nodes, humanize.CompareNatural)
 	c.Nodes = slices.Compact(c.Nodes)
-	c.Text += l.aftermath(f)
+	yielded, how := l.aftermath(f)
+	c.Text += how
+	c.lost = yielded.overwritten(f)
 	c.Advice = "Unless an SST has since given all nodes the data of one side, they may differ, even if all are Synced: galeratop verify " +
 		"compares the rows. Save the data of each side before a node rejoins."
 	return c
@@ -164,8 +166,21 @@ func (f fork) earlierSide() string {
 	return strings.Join(stayed, ", ")
 }
 
-// aftermath says how the side that gave way got back: that is the one whose nodes first got data from others.
-func (l *lineage) aftermath(f fork) string {
+// overwritten returns the writes of a side if its last view shows where they ended, and SSTs replaced all its data.
+func (g *group) overwritten(f fork) *Loss {
+	if g.next != nil || g.galera3() || !slices.ContainsFunc(g.stays, func(s *stay) bool { return s.left }) {
+		return nil
+	}
+	for _, s := range g.stays {
+		if e := s.nextTransfer(f.b.began()); e == nil || e.Kind != errorlog.ReceivedSST {
+			return nil
+		}
+	}
+	return &Loss{Nodes: g.nodes(), WriteSets: g.end - max(g.Seqno, f.seqno-1)}
+}
+
+// aftermath returns the side that gave way, and says how it got back. Its nodes were the first to get data from others.
+func (l *lineage) aftermath(f fork) (*group, string) {
 	since := f.b.began()
 	var texts [2]string
 	var first [2]time.Time
@@ -185,10 +200,11 @@ func (l *lineage) aftermath(f fork) string {
 			}
 		}
 	}
-	if texts[0] == "" || texts[1] != "" && first[1].Before(first[0]) {
-		return texts[1]
+	// A node that forked from its own last view is in both groups, and belongs to the second.
+	if texts[0] == "" || (texts[1] != "" && !first[1].After(first[0])) {
+		return f.b, texts[1]
 	}
-	return texts[0]
+	return f.a, texts[0]
 }
 
 // nextTransfer returns the event in which the node next received data, or nil.

@@ -47,6 +47,7 @@ type trouble struct {
 	cause  string
 	grade  model.Grade
 	killed bool
+	lost   *timeline.Loss
 }
 
 // deed is an action. who is empty if only a log shows it.
@@ -99,6 +100,7 @@ func (b *bundle) troubleOf(f *model.Finding, s *model.Snapshot) trouble {
 // loggedTrouble ends an interruption without a logged end if the last snapshot shows that it is over.
 func (b *bundle) loggedTrouble(i *timeline.Interruption) trouble {
 	t := trouble{period: period{earliest: i.Earliest, began: i.Began, ended: i.Ended}, fault: i.Fault, nodes: i.Nodes}
+	t.lost = i.Lost
 	if i.Cause != nil {
 		t.cause, t.grade, t.killed = i.Cause.Meaning, i.Cause.Grade(), i.Cause.ID == model.CauseKilled
 	}
@@ -203,7 +205,7 @@ func (b *bundle) deeds() (all []deed) {
 	for _, e := range b.account.Entries {
 		during := func(r actions.PastRun) bool { return e.At.After(r.Began.Add(-time.Second)) && e.At.Before(r.Last) }
 		if e.Kind == errorlog.Founding && !slices.ContainsFunc(runs, during) {
-			all = append(all, deed{at: e.At, what: "Start " + e.Node + " as a cluster of its own"})
+			all = append(all, deed{at: e.At, what: "Bootstrap " + e.Node + ", which starts a cluster from its data"})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b deed) int { return a.at.Compare(b.at) })

@@ -109,6 +109,8 @@ func causeOf(t *trouble) string {
 		return t.cause + ". That was measured."
 	case t.fault == timeline.FaultSplit:
 		return "a split brain: " + nodes + " ran as a separate cluster, with separate data. The logs prove it."
+	case t.fault == timeline.FaultFounded:
+		return nodes + " began a new cluster while the other servers were away. The logs prove that, but not why."
 	case t.fault == timeline.FaultCutOff:
 		return nodes + " lost contact with the majority of the servers. The logs prove that, but not why."
 	case t.fault == timeline.FaultOutage:
@@ -200,11 +202,25 @@ func (b *bundle) lossesOf(x *incident) string {
 		}
 		parts = append(parts, count+" written on "+l.Node+", "+fate)
 	}
-	if len(parts) == 0 && x.mainTrouble().fault == timeline.FaultSplit {
-		return "unknown. The side that is given up loses what it wrote meanwhile, and no count is on record."
-	}
 	if len(parts) == 0 {
-		return "unknown. No loss is on record, which does not prove that there was none."
+		return x.lossByLogs()
 	}
 	return strings.Join(parts, "; ") + "."
+}
+
+// lossByLogs is for an incident that was not recovered with galeratop.
+func (x *incident) lossByLogs() string {
+	if i := slices.IndexFunc(x.troubles, func(t trouble) bool { return t.lost != nil }); i >= 0 {
+		lost := x.troubles[i].lost
+		return fmt.Sprintf("about %s that only %s had, by the logs. No restore is on record.",
+			humanize.Count(int(lost.WriteSets), "transaction"), humanize.Some(lost.Nodes))
+	}
+	if x.mainTrouble().fault == timeline.FaultSplit {
+		return "unknown. The side that is given up loses what it wrote meanwhile, and no count is on record."
+	}
+	if i := slices.IndexFunc(x.troubles, func(t trouble) bool { return t.fault == timeline.FaultFounded }); i >= 0 {
+		return "unknown. The cluster began anew from " + humanize.Some(x.troubles[i].nodes) +
+			", so any writes that only other servers had are gone."
+	}
+	return "unknown. No loss is on record, which does not prove that there was none."
 }
