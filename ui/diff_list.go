@@ -101,7 +101,7 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 			format = draw.Percent
 		}
 		figures = format(model.R(r.After.Rate())) + ", was " + format(model.R(r.Before.Rate()))
-		return "node", metricNames[r.Metric] + " on " + nodes, figures
+		return "rate", metricNames[r.Metric] + " on " + cmp.Or(nodes, "all nodes"), figures
 	case changes.Account:
 		return "account", e.User(r.Name), sampledFigures(r)
 	}

@@ -38,7 +38,7 @@ type Row struct {
 	Kind Kind
 	// Name is a statement's normal form, an account or a setting. It is empty for a schema change that was only counted.
 	Name  string
-	Nodes []string // names
+	Nodes []string // names; none for a rate that is the sum of all
 	// Verb is the kind of a schema change that was only counted, such as DROP INDEX.
 	Verb string
 

@@ -20,7 +20,9 @@ func across(deployed func(second int, n *model.Node), recent ...*model.Snapshot)
 		return func(yield func(*model.Snapshot) bool) {
 			for second := range 2*deployAt + 1 {
 				s := &model.Snapshot{At: at(second), Interval: time.Second, Nodes: modeltest.Healthy(second)}
-				s.Nodes[0].Sample.Slow.Usage = &model.Usage{RowsRead: model.R(300)}
+				for _, n := range s.Nodes {
+					n.Sample.Slow.Usage = &model.Usage{RowsRead: model.R(300)}
+				}
 				if second > deployAt {
 					deployed(second, s.Nodes[0])
 				}
@@ -52,6 +54,9 @@ func TestMoreRowsReadMakeTheLikeliestStatementASuspect(t *testing.T) {
 	})
 	if len(r.Rows) != 2 || r.Rows[0].Name != "select ? from wishlist" || r.Rows[1].Metric != metrics.RowsRead {
 		t.Fatalf("got %+v, want the statement, and then the rows read", r.Rows)
+	}
+	if got := r.Rows[1].Nodes; len(got) != 1 {
+		t.Errorf("got the nodes %v, want only the one that reads more", got)
 	}
 	if r.Rows[0].Change.Certain() {
 		t.Errorf("three samples are called %q, want no certainty", r.Rows[0].Change)

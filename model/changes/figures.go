@@ -2,12 +2,10 @@ package changes
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -95,70 +93,3 @@ func (p *period) usageOfAccount(name string) (topsql.Usage, []model.Real) {
 	load, graph := account.mean(&p.looks)
 	return topsql.Usage{Length: p.seconds(), Time: load * p.seconds(), Calls: account.calls, Sampled: true}, graph
 }
-
-// leastChange has the metrics that are compared, each with the smallest change that matters.
-var leastChange = map[metrics.Metric]float64{
-	metrics.Replicated: 5, metrics.Questions: 5, metrics.Running: 8, metrics.RowsRead: 10_000,
-	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1,
-}
-
-type nodeRate struct {
-	node   string
-	metric metrics.Metric
-}
-
-func (p *period) addRates(n *model.Node, step int) {
-	for metric := range leastChange {
-		if v := metric.Of(n); v.Known {
-			seriesOf(p.rates, nodeRate{n.Name, metric}).add(step, v.V)
-		}
-	}
-}
-
-// rates gives a metric's mean as the Rate of a Usage.
-func rates(before, after *period) (rows []Row) {
-	usage := func(p *period, rate float64) topsql.Usage {
-		return topsql.Usage{Length: p.seconds(), Calls: rate * p.seconds()}
-	}
-	for key, later := range after.rates {
-		earlier, least := before.rates[key], leastChange[key.metric]
-		if earlier == nil {
-			continue
-		}
-		was, first := earlier.mean(earlier)
-		is, second := later.mean(later)
-		if math.Abs(is-was) < least {
-			continue
-		}
-		row := Row{
-			Kind: Rate, Metric: key.metric, Nodes: []string{key.node}, Graph: slices.Concat(first, second),
-			Before: usage(before, was), After: usage(after, is),
-		}
-		// Not all metrics are counts, and work comes in lumps, so chance is judged in units of a typical lump.
-		unit := max(least, (lump(first, was, before)+lump(second, is, after))/2)
-		row.Change = topsql.Compare(usage(before, was/unit), usage(after, is/unit))
-		if key.metric == metrics.Paused { // A pause holds up one writer at least.
-			row.Before.Time, row.After.Time = row.Before.Calls, row.After.Calls
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
-
-// lump estimates how much one independent event adds to a sum, such as the rows of one scan, from how much the steps of
-// its graph vary. For events that come at random, that is the variance of a step's sum divided by its mean.
-func lump(graph []model.Real, mean float64, p *period) float64 {
-	var squares, steps float64
-	for _, point := range graph {
-		if point.Known {
-			squares, steps = squares+(point.V-mean)*(point.V-mean), steps+1
-		}
-	}
-	if mean <= 0 || steps < 2 {
-		return 0
-	}
-	return squares / (steps - 1) / mean * max(p.seconds()/steps, countersApart)
-}
-
-// countersApart is the seconds between two readings of most counters. Shorter steps repeat one reading.
-const countersApart = 10

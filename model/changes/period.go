@@ -97,12 +97,12 @@ func (p *period) read(past Past, counted bool) {
 			step = now
 		}
 		p.looks.add(step, 1)
+		p.addRates(s.Nodes, step)
 		for _, n := range s.Nodes {
 			if !n.Up() {
 				continue
 			}
 			p.addAccounts(n.Sample, step, s.Interval)
-			p.addRates(n, step)
 			d, r := n.Sample.Slow.Digests, p.readings[n.ID]
 			if !counted || d == nil || d.At.Before(r.first) || finished[n.ID] {
 				n.Sample.Slow.Digests = nil

@@ -1,0 +1,118 @@
+package changes
+
+import (
+	"math"
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/topsql"
+)
+
+// leastChange has the metrics that are compared, each with the smallest change that matters.
+var leastChange = map[metrics.Metric]float64{
+	metrics.Replicated: 5, metrics.Questions: 5, metrics.Running: 8, metrics.RowsRead: 10_000,
+	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1,
+}
+
+// summed has the metrics whose sum over the nodes is the work of the cluster.
+var summed = []metrics.Metric{metrics.Replicated, metrics.Questions, metrics.RowsRead}
+
+type nodeRate struct {
+	node   string // empty for the sum of all
+	metric metrics.Metric
+}
+
+func (p *period) addRates(nodes []*model.Node, step int) {
+	for metric := range leastChange {
+		sum := model.Real{Known: slices.Contains(summed, metric)}
+		for _, n := range nodes {
+			if !n.Up() {
+				continue
+			}
+			v := metric.Of(n)
+			sum.V, sum.Known = sum.V+v.V, sum.Known && v.Known
+			if v.Known {
+				seriesOf(p.rates, nodeRate{n.Name, metric}).add(step, v.V)
+			}
+		}
+		if sum.Known {
+			seriesOf(p.rates, nodeRate{metric: metric}).add(step, sum.V)
+		}
+	}
+}
+
+// rates returns the metrics that have changed. The sum of all nodes shows a change sooner than each node does, and
+// stands for them, unless the change is that of a single node.
+func rates(before, after *period) (rows []Row) {
+	for metric := range leastChange {
+		var ofNodes []Row
+		for key := range after.rates {
+			if key.metric != metric || key.node == "" {
+				continue
+			}
+			if row := rateOf(key, before, after); row.Change.Certain() {
+				row.Nodes = []string{key.node}
+				ofNodes = append(ofNodes, row)
+			}
+		}
+		sum := rateOf(nodeRate{metric: metric}, before, after)
+		if !sum.Change.Certain() || (len(ofNodes) == 1 && ofNodes[0].growth()/sum.growth() > mostOfIt) {
+			rows = append(rows, ofNodes...)
+			continue
+		}
+		rows = append(rows, sum)
+		rows = append(rows, slices.DeleteFunc(ofNodes, func(r Row) bool { return r.Worse() == sum.Worse() })...)
+	}
+	return rows
+}
+
+// mostOfIt is the share of a change from which it counts as that of one node.
+const mostOfIt = 0.75
+
+func (r *Row) growth() float64 { return r.After.Rate() - r.Before.Rate() }
+
+// rateOf gives a metric's mean as the Rate of a Usage.
+func rateOf(key nodeRate, before, after *period) Row {
+	usage := func(p *period, rate float64) topsql.Usage {
+		return topsql.Usage{Length: p.seconds(), Calls: rate * p.seconds()}
+	}
+	earlier, later, least := before.rates[key], after.rates[key], leastChange[key.metric]
+	if earlier == nil || later == nil {
+		return Row{}
+	}
+	was, first := earlier.mean(earlier)
+	is, second := later.mean(later)
+	if math.Abs(is-was) < least {
+		return Row{}
+	}
+	row := Row{
+		Kind: Rate, Metric: key.metric, Graph: slices.Concat(first, second),
+		Before: usage(before, was), After: usage(after, is),
+	}
+	// Not all metrics are counts, and work comes in lumps, so chance is judged in units of a typical lump.
+	unit := max(least, (lump(first, was, before)+lump(second, is, after))/2)
+	row.Change = topsql.Compare(usage(before, was/unit), usage(after, is/unit))
+	if key.metric == metrics.Paused { // A pause holds up one writer at least.
+		row.Before.Time, row.After.Time = row.Before.Calls, row.After.Calls
+	}
+	return row
+}
+
+// lump estimates how much one independent event adds to a sum, such as the rows of one scan, from how much the steps of
+// its graph vary. For events that come at random, that is the variance of a step's sum divided by its mean.
+func lump(graph []model.Real, mean float64, p *period) float64 {
+	var squares, steps float64
+	for _, point := range graph {
+		if point.Known {
+			squares, steps = squares+(point.V-mean)*(point.V-mean), steps+1
+		}
+	}
+	if mean <= 0 || steps < 2 {
+		return 0
+	}
+	return squares / (steps - 1) / mean * max(p.seconds()/steps, countersApart)
+}
+
+// countersApart is the seconds between two readings of most counters. Shorter steps repeat one reading.
+const countersApart = 10
