@@ -22,6 +22,7 @@ type diffMode struct {
 
 	report  *changes.Report // nil until the first comparison has ended
 	cursor  int             // among its rows
+	moved   bool            // the user has moved the cursor
 	asked   [2]time.Time    // from and to of the last comparison
 	busy    bool
 	refresh time.Time // from when a comparison up to the present is repeated
@@ -67,10 +68,10 @@ func (m *diffMode) Next(*console.Console) tea.Cmd {
 	}
 }
 
-// show keeps the cursor on its row, or else puts it on the first statement.
+// show keeps the cursor on its statement, or else puts it on the first one.
 func (m *diffMode) show(report *changes.Report) {
 	at := -1
-	if was := m.selected(); was != nil {
+	if was := m.selected(); was != nil && (was.Statement != nil || m.moved) {
 		at = slices.IndexFunc(report.Rows, func(r changes.Row) bool {
 			return r.Name == was.Name && r.Metric == was.Metric && slices.Equal(r.Nodes, was.Nodes)
 		})
@@ -94,7 +95,7 @@ func (m *diffMode) move(by int) bool {
 	if m.report == nil || to < 0 || to >= len(m.report.Rows) {
 		return false
 	}
-	m.cursor = to
+	m.cursor, m.moved = to, true
 	m.Top = min(max(m.Top, (to+1)*linesPerChange+1-m.Height), to*linesPerChange)
 	return true
 }
