@@ -35,6 +35,9 @@ func (m *diffMode) list(width int) (lines []string) {
 	if len(r.Rows) == 0 {
 		lines = s.AppendWrapped(lines, s.St.Text, "No change was seen in statements, load, settings or schema.", width)
 	}
+	if r.Unexplained && len(m.recent) > 0 {
+		lines = s.AppendWrapped(lines, s.St.Text, "Sampling, to find the statement that reads more"+s.G.Ellipsis, width)
+	}
 	for i := range r.Unsure[:min(len(r.Unsure), 3)] {
 		text := "Too few samples to tell: " + statements.DigestText(&s.Env, r.Unsure[i].Name)
 		lines = append(lines, s.Line(width).To(1).Clip(s.St.Dim, text, width-2).String())

@@ -66,6 +66,8 @@ type Report struct {
 	Unsure        []Row
 	Before, After time.Duration // the time that statements were watched
 	Counted       bool          // the servers counted the statements; otherwise they were sampled
+	// Unexplained is true if more rows are read, and no statement is even suspected yet.
+	Unexplained bool
 }
 
 // Across compares the time from a moment until another with as long a time before it, and with a minute at least.

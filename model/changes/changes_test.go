@@ -36,7 +36,7 @@ func across(deployed func(second int, n *model.Node), recent ...*model.Snapshot)
 }
 
 func runSeldom(second int, n *model.Node) {
-	if second%10 == 5 {
+	if second%6 == 5 {
 		modeltest.AddThreads(n, model.Process{ID: 7, User: "shop", Command: "Query", Query: "SELECT 1 FROM wishlist"})
 	}
 }
@@ -59,7 +59,7 @@ func TestMoreRowsReadMakeTheLikeliestStatementASuspect(t *testing.T) {
 		t.Errorf("got the nodes %v, want only the one that reads more", got)
 	}
 	if r.Rows[0].Change.Certain() {
-		t.Errorf("three samples are called %q, want no certainty", r.Rows[0].Change)
+		t.Errorf("five samples are called %q, want no certainty", r.Rows[0].Change)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestALumpOfWorkIsNoChangeOfARate(t *testing.T) {
 
 func TestRecentSamplesOutweighAFewOldOnes(t *testing.T) {
 	var recent []*model.Snapshot
-	for second := 55; second <= 60; second++ {
+	for second := 53; second <= 60; second++ {
 		s := &model.Snapshot{At: at(second), Interval: time.Second, Nodes: modeltest.Healthy(second)}
 		call := model.Process{ID: uint64(len(recent)), User: "shop", Command: "Query", Query: "SELECT 1 FROM carts"}
 		modeltest.AddThreads(s.Nodes[0], call)

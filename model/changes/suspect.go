@@ -36,9 +36,10 @@ func (r *Report) addSuspect(before, after *period, recent []*model.Snapshot) {
 		r.Unsure = slices.DeleteFunc(r.Unsure, func(row Row) bool { return row.Name == lead.Name })
 		return
 	}
+	r.Unexplained = true
 }
 
 func (r *Row) seemsToGrow() bool {
-	const leastCalls, leastGrowth = 3, 2
+	const leastCalls, leastGrowth = 5, 2
 	return r.After.Calls >= leastCalls && r.After.Load() >= leastGrowth*r.Before.Load()
 }

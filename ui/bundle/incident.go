@@ -205,7 +205,8 @@ func (b *bundle) deeds() (all []deed) {
 	for _, e := range b.account.Entries {
 		during := func(r actions.PastRun) bool { return e.At.After(r.Began.Add(-time.Second)) && e.At.Before(r.Last) }
 		if e.Kind == errorlog.Founding && !slices.ContainsFunc(runs, during) {
-			all = append(all, deed{at: e.At, what: "Bootstrap " + e.Node + ", which starts a cluster from its data"})
+			what := "a cluster was started from the data of " + e.Node + "; by whom is not on record"
+			all = append(all, deed{at: e.At, what: what})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b deed) int { return a.at.Compare(b.at) })

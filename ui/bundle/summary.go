@@ -50,7 +50,11 @@ func (b *bundle) incidentLines(x *incident) []string {
 			}
 			continue
 		}
-		lines = append(lines, fmt.Sprintf("At %s, by %s: %s.", b.clock(d.at), cmp.Or(d.who, "someone unknown"), d.what))
+		when := b.clock(d.at)
+		if d.who != "" {
+			when += ", by " + d.who
+		}
+		lines = append(lines, "At "+when+": "+d.what+".")
 	}
 	if len(x.deeds) == 0 {
 		lines = append(lines, "Who did what: no action is on record here.")
@@ -116,7 +120,7 @@ func causeOf(t *trouble) string {
 	case t.fault == timeline.FaultOutage:
 		return "all servers were shut down. The logs prove it."
 	case t.killed && len(t.nodes) > 1:
-		return nodes + " went down together without warning, as in a power cut. That cause is likely, but not proven."
+		return nodes + " went down together without warning. A power cut is likely, but not proven."
 	case t.grade == model.GradePossible:
 		return nodes + " went down. A possible reason, not proven: " + t.cause + "."
 	case t.cause != "":
@@ -212,15 +216,15 @@ func (b *bundle) lossesOf(x *incident) string {
 func (x *incident) lossByLogs() string {
 	if i := slices.IndexFunc(x.troubles, func(t trouble) bool { return t.lost != nil }); i >= 0 {
 		lost := x.troubles[i].lost
-		return fmt.Sprintf("about %s that only %s had, by the logs. No restore is on record.",
+		return fmt.Sprintf("about %s that only %s had, by the logs. Nothing shows that they were restored.",
 			humanize.Count(int(lost.WriteSets), "transaction"), humanize.Some(lost.Nodes))
 	}
 	if x.mainTrouble().fault == timeline.FaultSplit {
 		return "unknown. The side that is given up loses what it wrote meanwhile, and no count is on record."
 	}
 	if i := slices.IndexFunc(x.troubles, func(t trouble) bool { return t.fault == timeline.FaultFounded }); i >= 0 {
-		return "unknown. The cluster began anew from " + humanize.Some(x.troubles[i].nodes) +
-			", so any writes that only other servers had are gone."
+		return "unknown. The cluster went on with the data of " + humanize.Some(x.troubles[i].nodes) +
+			". If another server had later writes, those are lost."
 	}
 	return "unknown. No loss is on record, which does not prove that there was none."
 }
