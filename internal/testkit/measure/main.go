@@ -33,6 +33,7 @@ var measurements = []measurement{
 	{"fleet", fleet, false, false},
 	{"verify", verifyCosts, true, false},
 	{"report", reportCosts, false, false}, // on a cluster of its own
+	{"growth", growth, false, false},      // the same
 }
 
 // bench is what the measurements share.
@@ -47,7 +48,8 @@ type bench struct {
 
 func main() {
 	seconds := flag.Int("seconds", 60, "length of a measurement")
-	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many, fleet, verify, report")
+	only := flag.String("only", "", "comma-separated measurements: "+
+		"sources, server, first, console, hang, many, fleet, verify, report, growth")
 	load := flag.String("load", "shop", "what keeps the nodes busy: shop, or sysbench where it is installed")
 	before := flag.String("before", "", "another galeratop to measure beside this one, in first, console and many")
 	binary := flag.String("binary", "", "measure this galeratop instead of building the checkout")
