@@ -15,26 +15,28 @@ var sameFault = map[string]string{"running-out": "ids-run-out", "writes-stay": "
 func (r *Report) alignLevels() {
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		same, level := r.withSameFault(f), f.Level
-		for _, other := range same {
-			level = max(level, other.Level)
+		checked, own := r.withSameFault(f), f.Level
+		for _, other := range checked {
+			r.raise(f, other.Level)
+			r.raise(other, own) // A finding may name several tables, and the level of one says nothing of the next.
 		}
-		for _, other := range same {
-			if other.Lowered == nil { // what config.toml has lowered stays so
-				other.Level = level
-				r.limits.Apply(other)
-			}
-		}
-		if len(same) > 1 && i == 0 { // the headline is that of the first finding
+		if len(checked) > 0 && i == 0 { // the headline is that of the first finding
 			r.Headline.Level = max(r.Headline.Level, f.Level)
 		}
 	}
 	slices.SortStableFunc(r.Findings, func(a, b model.Finding) int { return cmp.Compare(b.Level, a.Level) })
 }
 
-// withSameFault returns a finding of the diagnosis, and those of the checks about the same fault of its tables.
-func (r *Report) withSameFault(f *model.Finding) []*model.Finding {
-	same := []*model.Finding{f}
+// raise leaves alone what config.toml has lowered.
+func (r *Report) raise(f *model.Finding, to model.Level) {
+	if f.Lowered == nil {
+		f.Level = max(f.Level, to)
+		r.limits.Apply(f)
+	}
+}
+
+// withSameFault returns the findings of the checks about the same fault of the tables that a finding names.
+func (r *Report) withSameFault(f *model.Finding) (same []*model.Finding) {
 	for i := range r.Checked.Findings {
 		other := &r.Checked.Findings[i]
 		sameTable := other.About == f.About || slices.Contains(f.Blame.Tables, other.About)

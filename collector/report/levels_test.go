@@ -39,3 +39,19 @@ func TestOneFaultOfATableHasOneLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLevelOfOneTableDoesNotSpreadToAnother(t *testing.T) {
+	writes := finding("writes-stay", "", model.LevelWarning)
+	writes.Blame.Tables = []string{"shop.differs", "shop.alike"}
+	r := reported(
+		finding("not-replicated", "shop.differs", model.LevelCritical),
+		finding("not-replicated", "shop.alike", model.LevelWarning),
+	)
+	r.Findings = []model.Finding{writes}
+	r.Limit(nil)
+	for _, f := range r.Checked.Findings {
+		if isCritical := f.Level == model.LevelCritical; isCritical != (f.About == "shop.differs") {
+			t.Errorf("%s is %v, want only shop.differs to be critical", f.About, f.Level)
+		}
+	}
+}
