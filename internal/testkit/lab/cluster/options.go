@@ -39,7 +39,11 @@ const errorsVariable = "GALERATOP_LAB_SQL_ERRORS"
 func newSettings(opts []Option) (settings, error) {
 	s := settings{node: map[string][]setting{}, releases: map[string]Release{}, lifetime: 30 * time.Minute}
 	if file := os.Getenv(errorsVariable); file != "" {
-		s.server = []setting{{"plugin_load_add", "sql_errlog"}, {"sql_error_log_filename", file}, {"sql_error_log_rotations", "0"}}
+		s.server = []setting{
+			{"plugin_load_add", "sql_errlog"},
+			{"sql_error_log_filename", file},
+			{"sql_error_log_rotations", "1"}, // MariaDB 10.5 takes no less
+		}
 	}
 	for _, o := range opts {
 		o(&s)
