@@ -5,9 +5,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"io"
+	"fmt"
 	"os"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
+
+// maxAuditLine is in bytes. The log itself has no limit, since it is read line by line.
+const maxAuditLine = 64 << 20
 
 // ReadLog reads the log for display; no decision may depend on it. Incomplete lines are skipped, and a missing log
 // counts as empty.
@@ -34,18 +39,16 @@ func (a *Audit) Each(do func(*AuditLine)) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	lines := bufio.NewReader(f)
-	for {
-		text, err := lines.ReadBytes('\n')
+	lines := bufio.NewScanner(f)
+	lines.Buffer(nil, maxAuditLine)
+	for lines.Scan() {
 		var line AuditLine
-		if json.Unmarshal(bytes.TrimSpace(text), &line) == nil && line.Version == AuditVersion {
+		if json.Unmarshal(bytes.TrimSpace(lines.Bytes()), &line) == nil && line.Version == AuditVersion {
 			do(&line)
 		}
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
 	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return fmt.Errorf("%s has a line that is %w", a.Path, &bounded.TooLargeError{Limit: maxAuditLine})
+	}
+	return lines.Err()
 }

@@ -1,10 +1,13 @@
 package actions
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
 
 // beginRun logs the intent of a run.
@@ -190,5 +193,12 @@ func TestAConsoleThatDiesIsNoticedWithoutANewLine(t *testing.T) {
 	tail.seen.Runs[0].PID = 1 << 30
 	if got := tail.Runs(); len(got) != 1 || !got[0].Died || tail.Runs() != nil {
 		t.Errorf("once it is gone: %+v", got)
+	}
+}
+
+func TestAnEndlessLineOfTheLogIsRefused(t *testing.T) {
+	err := (&Audit{Path: "/dev/zero"}).Each(func(*AuditLine) {})
+	if _, is := errors.AsType[*bounded.TooLargeError](err); !is {
+		t.Errorf("got %v, want a TooLargeError", err)
 	}
 }

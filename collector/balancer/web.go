@@ -2,12 +2,14 @@ package balancer
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,12 +50,12 @@ func (w *web) request(ctx context.Context, method, suffix string, form url.Value
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
-	switch {
+	body, err := io.ReadAll(bounded.Reader(response.Body, maxAnswer))
+	switch _, tooLarge := errors.AsType[*bounded.TooLargeError](err); {
+	case tooLarge:
+		return nil, errTooLong
 	case err != nil:
 		return nil, err
-	case len(body) > maxAnswer:
-		return nil, errTooLong
 	case response.StatusCode == http.StatusUnauthorized:
 		w.settings.refused(ctx)
 		return nil, &Error{Kind: model.FailAccess, Text: "the login is refused: check user and password of this balancer in config.toml"}
@@ -63,4 +65,4 @@ func (w *web) request(ctx context.Context, method, suffix string, form url.Value
 
 func (w *web) close() { w.transport.CloseIdleConnections() }
 
-var errTooLong = &Error{Kind: model.FailOther, Text: "its answer is longer than 8 MB"}
+var errTooLong = &Error{Kind: model.FailOther, Text: "its answer is larger than the limit of 8 MiB"}

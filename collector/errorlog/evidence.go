@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -113,7 +114,7 @@ func files(dir string) (paths []string) {
 func ReadEvidence(dir, cluster string) (all []Evidence, err error) {
 	for _, path := range files(dir) {
 		var r Evidence
-		text, failed := os.ReadFile(path)
+		text, failed := bounded.ReadJSON(path)
 		if failed == nil {
 			failed = json.Unmarshal(text, &r)
 		}

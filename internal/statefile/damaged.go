@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
 
 // errDamaged marks a file that is of no use to this release, and is not a newer one's.
@@ -122,7 +124,7 @@ func decode[T any](path string) (T, error) {
 	if err := CheckOwner(path); err != nil {
 		return none, err
 	}
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadJSON(path)
 	if isUnreadable(path, err) {
 		return none, fmt.Errorf("%s %w: %w", path, errDamaged, err)
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -22,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/collector/report/gather"
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/headroom"
@@ -213,12 +215,11 @@ func readReport(name string) (*report.Report, error) {
 	if name == "" {
 		return nil, nil //nolint:nilnil // there is none to compare with
 	}
-	file, err := os.Open(name)
+	text, err := bounded.ReadJSON(name)
 	if err != nil {
 		return nil, usage("--since takes the file of an earlier report, made with --format json: %v", err)
 	}
-	defer file.Close() //nolint:errcheck // it was only read
-	r, err := report.Read(file)
+	r, err := report.Read(bytes.NewReader(text))
 	if err != nil {
 		return nil, usage("--since %s: %v", name, err)
 	}
