@@ -5,7 +5,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,7 +12,9 @@ import (
 	"github.com/pelletier/go-toml/v2"
 	"github.com/pelletier/go-toml/v2/unstable"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/textfile"
 )
 
 //go:embed *.toml
@@ -36,7 +37,7 @@ func Names() []string {
 // path.
 func Load(nameOrPath string) (*Theme, error) {
 	if strings.ContainsRune(nameOrPath, filepath.Separator) || strings.HasSuffix(nameOrPath, ".toml") {
-		data, err := os.ReadFile(nameOrPath)
+		data, err := bounded.ReadFile(nameOrPath, textfile.MaxTOML)
 		if err != nil {
 			return nil, fmt.Errorf("theme: %w", err)
 		}
@@ -67,6 +68,10 @@ func (t *Theme) InSixteenColours() *Theme {
 
 // Parse parses a theme file. Omitted roles render as plain text. Errors are one line and name the file, line and key.
 func Parse(file string, data []byte) (*Theme, error) {
+	data, err := textfile.TOML(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
 	if err := checkSyntax(file, data); err != nil {
 		return nil, err
 	}

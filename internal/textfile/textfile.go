@@ -28,5 +28,8 @@ func Text(data []byte) ([]byte, error) {
 	if bytes.IndexByte(text, 0) >= 0 {
 		return nil, ErrNUL
 	}
+	if bytes.IndexByte(text, '\r') < 0 {
+		return text, nil
+	}
 	return lineEnd.ReplaceAll(text, []byte("\n")), nil
 }
