@@ -25,8 +25,8 @@ import (
 const ddlHelp = `ddl says what a schema change would do to the cluster as it is now: the algorithm, for how long all writes would stand
 still, the disk space, what is in the way, what is dangerous, and the best way to make it. Judging changes nothing.
 
-Later statements are judged on the schema that the earlier ones leave. A file may have up to 16 MiB. The account needs
-PROCESS, and SELECT on the tables.
+Later statements are judged on the schema that the earlier ones leave. The account needs PROCESS, and SELECT on the
+tables.
 
 Harmless means that each statement, and the session that it runs in, is known to be harmless. What depends on privileges is
 judged for --account, or else for an account with all privileges on the file's databases and no others.

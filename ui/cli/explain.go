@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -80,6 +81,9 @@ func advise(
 ) (*indexadvice.Advice, error) {
 	if strings.TrimSpace(q.Process.Query) == "" {
 		return nil, usage("name the statement with -e")
+	}
+	if err := sqlscan.CheckLimits(q.Process.Query); err != nil {
+		return nil, err
 	}
 	if len(values) > 0 {
 		var err error

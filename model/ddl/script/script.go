@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/internal/textfile"
 )
@@ -15,9 +16,13 @@ import (
 // MaxSize is the limit of a file, in bytes.
 const MaxSize = 16 << 20
 
+// maxStatements bounds the memory, since each statement gets a result.
+const maxStatements = 200_000
+
 // Why a file is not read.
 var (
 	ErrTooLarge = fmt.Errorf("it is larger than %d MiB: split it, or dump with --no-data", MaxSize>>20)
+	ErrTooMany  = errors.New("it has more than the limit of 200,000 statements: split it")
 	ErrEmpty    = errors.New("it has no statement, and no comment") // the program before a pipe may have failed
 	ErrNotText  = errors.New("it has NUL bytes, so it is compressed, no text, or unmarked UTF-16: save it as UTF-8")
 )
@@ -37,13 +42,13 @@ type Statement struct {
 
 // Read splits a file.
 func Read(r io.Reader) ([]Statement, error) {
-	data, err := io.ReadAll(io.LimitReader(textfile.Reader(r), MaxSize+1))
+	data, err := io.ReadAll(bounded.Reader(textfile.Reader(r), MaxSize))
 	text := string(data)
-	switch {
+	switch _, tooLarge := errors.AsType[*bounded.TooLargeError](err); {
+	case tooLarge:
+		return nil, ErrTooLarge
 	case err != nil:
 		return nil, err
-	case len(text) > MaxSize:
-		return nil, ErrTooLarge
 	case strings.Trim(text, " \t\r\n;"+byteOrderMark) == "":
 		return nil, ErrEmpty
 	case strings.Contains(text, "\x00"):
@@ -51,13 +56,25 @@ func Read(r io.Reader) ([]Statement, error) {
 	case !strings.Contains(text, "\n"):
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
-	return Split(text), nil
+	statements := split(text, maxStatements)
+	if len(statements) > maxStatements {
+		return nil, ErrTooMany
+	}
+	for _, s := range statements {
+		if err := sqlscan.CheckLimits(s.Text); err != nil {
+			return nil, fmt.Errorf("line %d: %w", s.Line, err)
+		}
+	}
+	return statements, nil
 }
 
 // Split returns the statements of a text.
-func Split(text string) []Statement {
+func Split(text string) []Statement { return split(text, len(text)) }
+
+// split stops once it has more than the most statements.
+func split(text string, most int) []Statement {
 	s := splitter{line: 1, delimiter: ";"}
-	for text != "" {
+	for text != "" && len(s.done) <= most {
 		n := s.step(text)
 		s.line += strings.Count(text[:n], "\n")
 		text = text[n:]
@@ -91,6 +108,8 @@ var (
 	executable = regexp.MustCompile(`^/\*M?!\d*[^\\\d]`)
 	lineEnd    = regexp.MustCompile(`^[ \t\r]*(\n|$)`)
 )
+
+func opensExecutable(rest string) bool { return rest[0] == '/' && executable.MatchString(rest) }
 
 // step consumes one token, and returns its length.
 func (s *splitter) step(rest string) int {
@@ -137,6 +156,9 @@ func (s *splitter) blank(rest string) int {
 	if strings.HasPrefix(rest, byteOrderMark) { // also where files were joined
 		return len(byteOrderMark)
 	}
+	if opensExecutable(rest) {
+		return 0
+	}
 	t := scanner.At(rest, 0)
 	// The client needs no space after the dashes before a statement, and Liquibase none within one.
 	needsNoSpace := len(s.text) == 0 || (s.liquibase && s.spaced)
@@ -150,7 +172,7 @@ func (s *splitter) blank(rest string) int {
 			s.lineEnder = strings.ReplaceAll(m[1], `\`, "")
 		}
 		return len(line)
-	case t.Blank() && !t.Open && !executable.MatchString(rest):
+	case t.Blank() && !t.Open:
 		return len(t.Text)
 	}
 	return 0
@@ -158,12 +180,13 @@ func (s *splitter) blank(rest string) int {
 
 // token returns the length of the next token, or of its part before a delimiter, as in END$$.
 func (s *splitter) token(rest string) int {
+	if opensExecutable(rest) { // its content is read like any other text
+		return 1
+	}
 	t := scanner.At(rest, 0)
 	switch {
 	case strings.HasPrefix(rest, "*/"):
 		return len("*/")
-	case t.Kind == sqlscan.Comment && executable.MatchString(rest): // its content is read like any other text
-		return 1
 	case t.Open:
 		s.current.Err = ErrUnclosed
 	case t.Kind != sqlscan.String && t.Kind != sqlscan.Name:
