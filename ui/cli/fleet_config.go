@@ -5,11 +5,8 @@ import (
 	"errors"
 	"io"
 	"net"
-	"os/exec"
 	"slices"
 	"sync"
-	"syscall"
-	"time"
 
 	"github.com/spf13/pflag"
 
@@ -24,12 +21,15 @@ type fleetConfig struct {
 	res       *resolver
 	flags     config.Flags
 	names     []string
+	file      *config.Fleet
 	addresses map[string][]string // of all clusters in the file, as they are dialled
+	owners    map[string][]string // the clusters that have each of those addresses
 }
 
 // fleetOf returns the clusters that the arguments name, or all.
 func fleetOf(ctx context.Context, res *resolver, fs *pflag.FlagSet, f config.Flags) (*fleetConfig, error) {
-	all, err := config.ClusterNames(res.env, f.ConfigFile)
+	file := new(config.Fleet)
+	all, err := file.Names(res.env, f.ConfigFile)
 	fs.Visit(func(flag *pflag.Flag) {
 		if _, connects := flag.Annotations[connectionKey]; connects && flag.Name != "config" && flag.Name != "no-defaults" {
 			err = usage("--%s would go to every cluster: set it for each in config.toml", flag.Name)
@@ -43,19 +43,23 @@ func fleetOf(ctx context.Context, res *resolver, fs *pflag.FlagSet, f config.Fla
 	case i >= 0:
 		return nil, usage("argument %d is no cluster of config.toml; %s", i+1, humanize.Hint(f.Args[i], all))
 	}
-	c := &fleetConfig{res: res, flags: f, addresses: map[string][]string{}}
+	c := &fleetConfig{res: res, flags: f, file: file, addresses: map[string][]string{}, owners: map[string][]string{}}
 	for _, name := range all {
 		if len(f.Args) == 0 || slices.Contains(f.Args, name) {
 			c.names = append(c.names, name)
 		}
-		c.addresses[name] = configuredAddresses(ctx, res.env, f, name)
+		c.addresses[name] = c.configuredAddresses(ctx, name)
+		for _, address := range c.addresses[name] {
+			c.owners[address] = append(c.owners[address], name)
+		}
 	}
 	return c, nil
 }
 
-func configuredAddresses(ctx context.Context, env config.Env, f config.Flags, name string) (all []string) {
+func (c *fleetConfig) configuredAddresses(ctx context.Context, name string) (all []string) {
+	env := c.res.env
 	env.Run = func(context.Context, []string) ([]byte, error) { return []byte("not asked for"), nil }
-	t, err := config.ResolveAlone(ctx, f, env, name)
+	t, err := c.file.Resolve(ctx, c.flags, env, name)
 	if err != nil || t.Kube != nil {
 		return nil
 	}
@@ -82,9 +86,9 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*App,
 		return get(variable)
 	}
 	if !prompt {
-		env.Run = runWithoutTerminal
+		env.Run = config.RunUnattended
 	}
-	t, err := config.ResolveAlone(ctx, c.flags, env, name)
+	t, err := c.file.Resolve(ctx, c.flags, env, name)
 	switch {
 	case err != nil:
 		return nil, nil, err
@@ -110,13 +114,6 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*App,
 	return own, t, own.res.openWays(ctx, t, prompt)
 }
 
-// runWithoutTerminal makes a password manager fail where it would write its prompt over the list.
-func runWithoutTerminal(ctx context.Context, argv []string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
-	cmd.SysProcAttr, cmd.WaitDelay = &syscall.SysProcAttr{Setsid: true}, time.Second
-	return cmd.Output()
-}
-
 // otherClusterError refuses an address that replication or a stale member list has led to.
 type otherClusterError string
 
@@ -135,8 +132,8 @@ func (c *fleetConfig) dialer(name string, t *config.Target, members *sync.Map) f
 	own := func(address string) bool { return slices.Contains(c.addresses[name], address) }
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		_, member := members.Load(address)
-		for other, theirs := range c.addresses {
-			if !member && slices.Contains(theirs, address) && !slices.ContainsFunc(theirs, own) {
+		for _, other := range c.owners[address] {
+			if !member && !slices.ContainsFunc(c.addresses[other], own) {
 				return nil, otherClusterError(other)
 			}
 		}

@@ -12,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/pelletier/go-toml/v2/unstable"
-
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -44,17 +42,9 @@ func (b *balancerConfig) kind() model.BalancerKind {
 
 // whereBalancer returns the location of a cluster's i-th balancer.
 func (d *document) whereBalancer(cluster string, i int) string {
-	key, before := []string{"clusters", cluster, "balancers"}, i
-	var p unstable.Parser
-	for p.Reset(d.text); p.NextExpression(); {
-		lines := map[string]int{}
-		if n := p.Expression(); n.Kind != unstable.ArrayTable || !slices.Equal(noteKey(lines, d.text, nil, n), key) {
-			continue
-		}
-		if before == 0 {
-			return at(d.path, lines[strings.Join(key, keySep)]) + ": " + strings.Join(key, ".")
-		}
-		before--
+	key := []string{"clusters", cluster, "balancers"}
+	if lines := d.keys.headers[strings.Join(key, keySep)]; i < len(lines) {
+		return at(d.path, lines[i]) + ": " + strings.Join(key, ".")
 	}
 	return fmt.Sprintf("%s, number %d", d.where(key...), i+1) // an inline list
 }

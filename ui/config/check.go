@@ -28,20 +28,25 @@ type ClusterReport struct {
 // or running a password_command. It returns an error if the file itself is invalid; errors in what a cluster refers to
 // go into its report.
 func Check(env Env, named string) (*Report, error) {
-	d, err := loadDocument(env, named)
+	file, err := readFile(env, named, nil)
 	if err != nil {
 		return nil, err
 	}
+	if file.mistake != nil {
+		return nil, file.mistake
+	}
+	d := file.doc
 	r := &Report{Path: d.path, Exists: d.path != ""}
 	if !r.Exists {
 		r.Path = Path(env)
 	}
-	for _, name := range d.clusterNames() {
+	hook := d.missingHook()
+	for _, name := range d.names {
 		c := ClusterReport{Name: name}
 		t, err := resolve(&Flags{Args: []string{name}}, env, d, nil)
 		c.Err = cmp.Or(d.checkNotStray(name), err)
 		if c.Err == nil {
-			c.Summary, c.Warnings, c.Target = t.summary(), slices.Concat(t.Warnings, d.missingHook()), t
+			c.Summary, c.Warnings, c.Target = t.summary(), slices.Concat(t.Warnings, hook), t
 		}
 		r.Clusters = append(r.Clusters, c)
 	}

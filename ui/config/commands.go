@@ -1,15 +1,12 @@
 package config
 
 import (
-	"bytes"
 	"fmt"
 	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/pelletier/go-toml/v2/unstable"
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -33,8 +30,8 @@ var placeholders = map[string][]string{
 
 var placeholderPattern = regexp.MustCompile(`\{[a-z_]*\}`)
 
-// checkCommands validates and normalises [[commands]]; data is the file's content.
-func (d *document) checkCommands(data []byte) error {
+// checkCommands validates and normalises [[commands]].
+func (d *document) checkCommands() error {
 	keys := map[string]bool{}
 	for i := range d.config.Commands {
 		c := &d.config.Commands[i]
@@ -60,7 +57,7 @@ func (d *document) checkCommands(data []byte) error {
 			}
 		}
 		if what != "" {
-			return &Error{Where: d.whereCommand(data, i), What: what, Hint: hint}
+			return &Error{Where: d.whereCommand(i), What: what, Hint: hint}
 		}
 		keys[c.Key] = true
 	}
@@ -68,8 +65,8 @@ func (d *document) checkCommands(data []byte) error {
 }
 
 // whereCommand locates a command by its [[commands]] header, or by the key if the array is written inline.
-func (d *document) whereCommand(data []byte, i int) string {
-	if lines := tableLines(data, "commands"); i < len(lines) {
+func (d *document) whereCommand(i int) string {
+	if lines := d.keys.headers["commands"]; i < len(lines) {
 		return at(d.path, lines[i]) + ": commands"
 	}
 	return d.where("commands")
@@ -109,20 +106,4 @@ func (d *document) missingHook() []string {
 	}
 	what := model.Printable(argv[0], 200) + " cannot be run here"
 	return []string{(&Error{Where: d.where("on_finding"), What: what, Hint: "check --watch would page nobody"}).Error()}
-}
-
-// tableLines returns the line number of each table in an array of tables.
-func tableLines(data []byte, name string) []int {
-	var lines []int
-	var p unstable.Parser
-	p.Reset(data)
-	for p.NextExpression() {
-		if n := p.Expression(); n.Kind == unstable.ArrayTable {
-			it := n.Key()
-			if it.Next(); string(it.Node().Data) == name {
-				lines = append(lines, 1+bytes.Count(data[:it.Node().Raw.Offset], []byte("\n")))
-			}
-		}
-	}
-	return lines
 }

@@ -2,6 +2,7 @@ package config
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"os/user"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
 
 // Env is the process environment that Resolve depends on. Tests build their own; programs use OSEnv.
@@ -50,6 +53,8 @@ func loginName() string {
 	return os.Getenv("USER")
 }
 
+const maxCommandOutput = 1 << 20
+
 // run is the real Env.Run. Standard error goes to the terminal, where password managers prompt.
 func run(ctx context.Context, argv []string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
@@ -59,7 +64,18 @@ func run(ctx context.Context, argv []string) ([]byte, error) {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	}
 	cmd.WaitDelay = time.Second // do not wait for a grandchild that holds the pipe open
-	return cmd.Output()
+	out := &bounded.Buffer{Limit: maxCommandOutput}
+	cmd.Stdout = out
+	err := cmd.Run()
+	if out.Err != nil {
+		return nil, fmt.Errorf("its output is %w", out.Err)
+	}
+	return out.Bytes, err
+}
+
+// RunUnattended is an Env.Run for commands that must not use the terminal.
+func RunUnattended(ctx context.Context, argv []string) ([]byte, error) {
+	return run(unattended(ctx), argv)
 }
 
 type unattendedKey struct{}

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"slices"
 	"strconv"
 	"time"
 )
@@ -78,15 +77,14 @@ func (f *Flags) layer() layer {
 // choose returns the cluster and hosts that the command line selects. A single configured cluster is the default,
 // unless a flag says where to connect.
 func (f *Flags) choose(d *document) (cluster string, hosts []string, err error) {
-	names := d.clusterNames()
 	if f.Host != "" {
 		hosts = append(hosts, f.Host)
 	}
-	if len(f.Args) == 1 && slices.Contains(names, f.Args[0]) {
+	if len(f.Args) == 1 && d.config.Clusters[f.Args[0]] != nil {
 		return f.Args[0], hosts, nil
 	}
 	for _, arg := range f.Args {
-		if slices.Contains(names, arg) {
+		if d.config.Clusters[arg] != nil {
 			if arg != f.AfterPassword && f.AfterPassword != "" {
 				return "", nil, SpaceAfterPassword("the word after it is taken for a host, but a cluster must be the only argument")
 			}
@@ -94,8 +92,8 @@ func (f *Flags) choose(d *document) (cluster string, hosts []string, err error) 
 		}
 	}
 	hosts = append(hosts, f.Args...)
-	if len(names) == 1 && len(hosts) == 0 && f.Socket == "" && f.LoginPath == "" && f.Kube == "" {
-		return names[0], nil, nil
+	if len(d.names) == 1 && len(hosts) == 0 && f.Socket == "" && f.LoginPath == "" && f.Kube == "" {
+		return d.names[0], nil, nil
 	}
 	return "", hosts, nil
 }

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
 
 // Layout of ~/.mylogin.cnf, as mysql_config_editor writes it: 4 unused bytes, a 20-byte key, then one chunk per line,
@@ -157,7 +159,7 @@ func readLogin(file string) (r *fileReader, warning string, err error) {
 	if info.Mode().IsRegular() && info.Mode().Perm()&0o077 != 0 {
 		return r, fmt.Sprintf("%s: ignored: its mode %#o gives others access; chmod 600 %[1]s", file, info.Mode().Perm()), nil
 	}
-	data, err := os.ReadFile(file)
+	data, err := bounded.ReadFile(file, maxOptionBytes)
 	if err != nil {
 		return nil, "", &Error{What: "cannot read the login path file", Err: err}
 	}
@@ -165,7 +167,7 @@ func readLogin(file string) (r *fileReader, warning string, err error) {
 	if err != nil {
 		return nil, "", &Error{Where: file, What: "not a valid login path file", Err: err, Hint: "recreate it with mysql_config_editor"}
 	}
-	if err := r.parse(file, bytes.NewReader(plain), maxInclude); err != nil {
+	if err := r.parse(file, string(plain), maxInclude); err != nil {
 		return nil, "", err
 	}
 	return r, "", nil

@@ -1,17 +1,17 @@
 package config
 
 import (
-	"bufio"
-	"bytes"
+	"cmp"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/textfile"
 )
 
 // my.cnf needs its own parser because it only looks like INI: # starts a comment anywhere outside quotes, escapes also
@@ -22,8 +22,11 @@ import (
 // maxInclude is the depth of nested includes after which the client skips them.
 const maxInclude = 10
 
-// maxOptionFile, in bytes, ends the reading of a device or a dump that was named by mistake.
-const maxOptionFile = 16 << 20
+// These limits are for all files of a fileReader together, since includes can multiply them.
+const (
+	maxOptionBytes = 16 << 20
+	maxOptionLines = 100_000
+)
 
 // line is one option as written in a file.
 type line struct {
@@ -38,6 +41,15 @@ type line struct {
 type fileReader struct {
 	lines    []line
 	warnings []string
+
+	included             map[string]*inclusion // by real path
+	bytesRead, linesRead int
+}
+
+// inclusion is what an included file or directory has given.
+type inclusion struct {
+	lines []line
+	done  bool
 }
 
 // readOptional reads a standard option file, skipping it if it is missing or unreadable.
@@ -57,7 +69,10 @@ func (r *fileReader) skipUnreadable(what string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return err
+	if err != nil {
+		return &Error{Where: what, What: "cannot read the option file", Err: err}
+	}
+	return nil
 }
 
 // readRequired reads a file that the user named.
@@ -81,32 +96,36 @@ func (r *fileReader) read(path string, depth int) error {
 	if info.IsDir() {
 		return &Error{Where: path, What: "is a directory, not an option file"}
 	}
-	f, err := os.Open(path)
+	data, err := bounded.ReadFile(path, maxOptionBytes)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }() // only read from
-	data, err := io.ReadAll(io.LimitReader(f, maxOptionFile+1))
+	r.bytesRead += len(data)
+	data, err = textfile.Text(data)
 	if err != nil {
-		return &Error{Where: path, What: "cannot read the option file", Err: err}
+		return textError(path, err)
 	}
-	if len(data) > maxOptionFile {
-		return &Error{Where: path, What: "is too large for an option file"}
+	return r.parse(path, string(data), depth)
+}
+
+// count adds lines to the total, and refuses to go on past a limit.
+func (r *fileReader) count(where string, lines int) error {
+	r.linesRead += lines
+	if r.linesRead <= maxOptionLines && r.bytesRead <= maxOptionBytes {
+		return nil
 	}
-	data, err = plainText(path, data)
-	if err != nil {
-		return err
-	}
-	return r.parse(path, bytes.NewReader(data), depth)
+	return &Error{Where: where, What: "the option files together have more than the limit of 16 MiB or 100,000 lines"}
 }
 
 // parse reads the lines of one file; what it includes is read in place.
-func (r *fileReader) parse(path string, in io.Reader, depth int) error {
-	scan := bufio.NewScanner(in)
-	scan.Buffer(nil, 1<<20)
-	group := ""
-	for num := 1; scan.Scan(); num++ {
-		text := strings.TrimFunc(scan.Text(), isSpace)
+func (r *fileReader) parse(path, content string, depth int) error {
+	if err := r.count(path, 1+strings.Count(content, "\n")); err != nil {
+		return err
+	}
+	group, num := "", 0
+	for text := range strings.Lines(content) {
+		num++
+		text = strings.TrimFunc(text, isSpace)
 		var err error
 		switch {
 		case text == "" || text[0] == '#' || text[0] == ';':
@@ -128,9 +147,6 @@ func (r *fileReader) parse(path string, in io.Reader, depth int) error {
 		if err != nil {
 			return err
 		}
-	}
-	if err := scan.Err(); err != nil {
-		return &Error{Where: path, What: "cannot read the option file", Err: err}
 	}
 	return nil
 }
@@ -228,10 +244,36 @@ func (r *fileReader) directive(path string, num int, text string, depth int) err
 		r.warnings = append(r.warnings, at(path, num)+": !"+word+" skipped: nested too deeply")
 		return nil
 	}
-	if word == "include" {
-		return r.skipUnreadable(at(path, num)+": "+arg, r.read(arg, depth+1))
+	return r.includeOnce(at(path, num), arg, func() error {
+		if word == "include" {
+			return r.skipUnreadable(at(path, num)+": "+arg, r.read(arg, depth+1))
+		}
+		return r.includeDir(path, num, arg, depth)
+	})
+}
+
+// includeOnce reads a file or directory the first time that it is included. Later it repeats the lines, since they
+// override those in between, as they do for the client.
+func (r *fileReader) includeOnce(where, place string, read func() error) error {
+	resolved, _ := filepath.EvalSymlinks(place) // read says why it is missing
+	key := cmp.Or(resolved, place)
+	switch earlier := r.included[key]; {
+	case earlier == nil:
+	case earlier.done:
+		r.lines = append(r.lines, earlier.lines...)
+		return r.count(where, len(earlier.lines))
+	default:
+		r.warnings = append(r.warnings, where+": "+place+" skipped: it includes itself")
+		return nil
 	}
-	return r.includeDir(path, num, arg, depth)
+	if r.included == nil {
+		r.included = map[string]*inclusion{}
+	}
+	from := len(r.lines)
+	r.included[key] = &inclusion{}
+	err := read()
+	r.included[key] = &inclusion{lines: r.lines[from:], done: true}
+	return err
 }
 
 // includeDir reads all *.cnf of a directory in the order of their names.

@@ -107,7 +107,7 @@ func TestOptionFileSyntax(t *testing.T) {
 		"empty =":           "--empty=\n",
 	} {
 		var r fileReader
-		if err := r.parse("f", strings.NewReader("[client]\n"+text+"\n"), 0); err != nil {
+		if err := r.parse("f", "[client]\n"+text+"\n", 0); err != nil {
 			t.Errorf("%s: %v", text, err)
 		}
 		equal(t, text, printed(r.lines, "client"), want)
@@ -183,7 +183,7 @@ func TestAFileThatIncludesItselfEnds(t *testing.T) {
 	w.file("loop.cnf", "[client]\nuser=x\n!include "+path+"\n")
 	target := w.resolve(Flags{DefaultsFile: path})
 	equal(t, "user", target.User, "x")
-	contains(t, strings.Join(target.Warnings, " "), "nested too deeply")
+	contains(t, strings.Join(target.Warnings, " "), "includes itself")
 }
 
 func TestAWorldWritableFileIsIgnoredWithAWarning(t *testing.T) {
@@ -239,7 +239,7 @@ func FuzzOptionFile(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		var r fileReader
 		// Includes are skipped at this depth, so that no file of the machine is read.
-		if err := r.parse("f", strings.NewReader(text), maxInclude); err != nil {
+		if err := r.parse("f", text, maxInclude); err != nil {
 			if _, ok := errors.AsType[*Error](err); !ok && !errors.Is(err, io.EOF) {
 				t.Errorf("not a usage error: %v", err)
 			}

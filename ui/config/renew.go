@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/backoff"
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/textfile"
 	"github.com/galeratop/galeratop/ui/pager"
 )
 
@@ -156,7 +157,7 @@ func (t *Target) Follow(tell func(string)) func() pager.Settings {
 
 func (t *Target) rereadFile() {
 	r := t.renewal
-	text, _ := os.ReadFile(t.doc.path) // reload says why if it cannot be read
+	text, _ := bounded.ReadFile(t.doc.path, textfile.MaxTOML) // reload says why if it cannot be read
 	var fresh *document
 	var err error
 	changed := !bytes.Equal(text, r.text)
@@ -165,7 +166,10 @@ func (t *Target) rereadFile() {
 	}
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.text, r.checked, r.reading = text, time.Now(), false
+	r.checked, r.reading = time.Now(), false
+	if changed { // otherwise the clusters of a fleet go on sharing one text
+		r.text = text
+	}
 	switch {
 	case err != nil:
 		r.tell(err.Error() + "; the earlier settings stay in force")

@@ -196,7 +196,7 @@ func (d *document) checkNotStray(name string) error {
 	if !onlyRules(name) {
 		return nil
 	}
-	others := slices.DeleteFunc(d.clusterNames(), onlyRules)
+	others := slices.DeleteFunc(slices.Clone(d.names), onlyRules)
 	if len(others) == 0 { // the option files say where it is
 		return nil
 	}
@@ -206,7 +206,7 @@ func (d *document) checkNotStray(name string) error {
 
 // straySections returns a warning for each such cluster.
 func (d *document) straySections() (warnings []string) {
-	for _, name := range d.clusterNames() {
+	for _, name := range d.names {
 		if err := d.checkNotStray(name); err != nil {
 			warnings = append(warnings, err.Error())
 		}

@@ -62,7 +62,7 @@ func cutLogin(text string) (name string, options []string) {
 // borrowHostAccess gives addresses of one configured cluster its way to the hosts, with all that makes actions there
 // safe. The account stays that of the command line.
 func (r *resolver) borrowHostAccess(hosts []string) {
-	matching := slices.DeleteFunc(r.doc.clusterNames(), func(name string) bool {
+	matching := slices.DeleteFunc(slices.Clone(r.doc.names), func(name string) bool {
 		c := r.doc.config.Clusters[name]
 		hasAccess := c.SSH || c.hostCommand() != nil
 		return !hasAccess || !c.hasAll(hosts, cmp.Or(r.flags.Port, DefaultPort))

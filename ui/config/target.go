@@ -167,7 +167,7 @@ func Resolve(ctx context.Context, f Flags, env Env) (*Target, error) {
 // privacy and theme, and no cluster's. It is usable even with an error, and then has privacy on, since the source that
 // cannot be read may ask for that.
 func ResolveGlobal(f Flags, env Env) (*Target, error) {
-	d, _, err := loadAlone(env, f.ConfigFile, "")
+	d, err := new(Fleet).load(env, f.ConfigFile, "")
 	r := &resolver{flags: &f, env: env, doc: cmp.Or(d, &document{}), cluster: &clusterConfig{}, target: &Target{}}
 	r.merged = merge(f.layer(), r.doc.topLayer(), envLayer(env)) // in case an option file cannot be read
 	err = cmp.Or(err, r.readLayers())
@@ -345,7 +345,7 @@ func (r *resolver) fill() {
 	if t.SSH != nil {
 		t.User = m["user"].value // the host has the default
 	}
-	t.clusters = r.doc.clusterNames()
+	t.clusters = r.doc.names
 	t.origins = map[string]string{}
 	for name, s := range m {
 		t.origins[name] = s.where

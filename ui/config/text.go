@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"unicode"
@@ -8,12 +9,12 @@ import (
 	"github.com/galeratop/galeratop/internal/textfile"
 )
 
-func plainText(path string, data []byte) ([]byte, error) {
-	data, err := textfile.Text(data)
-	if err != nil {
-		return nil, &Error{Where: path, What: err.Error(), Hint: "save it as UTF-8"}
+// textError is for a file that textfile has refused.
+func textError(path string, err error) error {
+	if errors.Is(err, textfile.ErrNUL) {
+		return &Error{Where: path, What: err.Error(), Hint: "save it as UTF-8"}
 	}
-	return data, nil
+	return &Error{Where: path, What: err.Error()}
 }
 
 // isSpace is C's isspace, which the client uses, and the spaces that come along with text copied from a web page.

@@ -6,8 +6,9 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
-	"os"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
 
 // The modes of the mysql client's --ssl-mode.
@@ -20,6 +21,9 @@ const (
 )
 
 var sslModes = []string{SSLDisabled, SSLPreferred, SSLRequired, SSLVerifyCA, SSLVerifyIdentity}
+
+// maxPEM is in bytes. The certificates of all public authorities together have a quarter of a MiB.
+const maxPEM = 4 << 20
 
 // tlsSettings holds the TLS mode and certificates, which are read when the target is resolved.
 type tlsSettings struct {
@@ -76,7 +80,7 @@ func loadTLS(env Env, mode string, merged layer) (*tlsSettings, error) {
 		return t, nil
 	}
 	if ca := merged["ssl-ca"]; ca.value != "" {
-		pem, err := os.ReadFile(env.expand(ca.value, ""))
+		pem, err := bounded.ReadFile(env.expand(ca.value, ""), maxPEM)
 		if err != nil {
 			return nil, &Error{Where: ca.where, What: "ssl-ca: cannot read the file", Err: err}
 		}
@@ -130,8 +134,10 @@ func (t *tlsSettings) loadPair(env Env, cert, key setting) error {
 	case cert.value == "":
 		return &Error{Where: key.where, What: "ssl-key is given without ssl-cert"}
 	}
-	pair, err := tls.LoadX509KeyPair(env.expand(cert.value, ""), env.expand(key.value, ""))
-	if err != nil {
+	certText, certErr := bounded.ReadFile(env.expand(cert.value, ""), maxPEM)
+	keyText, keyErr := bounded.ReadFile(env.expand(key.value, ""), maxPEM)
+	pair, err := tls.X509KeyPair(certText, keyText)
+	if err := cmp.Or(certErr, keyErr, err); err != nil {
 		return &Error{Where: cert.where, What: "ssl-cert and ssl-key cannot be used", Err: err}
 	}
 	t.cert = []tls.Certificate{pair}

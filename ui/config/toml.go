@@ -1,12 +1,9 @@
 package config
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -15,10 +12,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/pelletier/go-toml/v2"
-	"github.com/pelletier/go-toml/v2/unstable"
 
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/textfile"
 )
 
 // fileConfig is config.toml. The tags are the schema: decoding, messages about unknown keys and about wrong types all
@@ -108,8 +104,8 @@ type service struct {
 type document struct {
 	path     string // "" when there is no file
 	config   fileConfig
-	lines    map[string]int // joined key path -> line
-	text     []byte
+	names    []string // of the clusters, in alphabetical order
+	keys     keyIndex
 	saved    []byte   // as the file has it
 	readable bool     // by group or others
 	warnings []string // about other sections than the one in use
@@ -124,63 +120,27 @@ func (d *document) where(key ...string) string {
 	if MayHoldPassword(name) { // some keys are addresses
 		name = shown(name)
 	}
-	return at(d.path, d.lines[strings.Join(key, keySep)]) + ": " + name
-}
-
-// clusterNames returns the configured clusters in alphabetical order.
-func (d *document) clusterNames() []string {
-	return slices.Sorted(maps.Keys(d.config.Clusters))
-}
-
-// loadDocument reads and validates config.toml: the file that the user named, which must exist, or the usual one.
-func loadDocument(env Env, named string) (*document, error) {
-	path := env.expand(named, "")
-	if path == "" {
-		path = Path(env)
-	}
-	if path == "" {
-		return &document{}, nil
-	}
-	// The file defines commands to run, so no one else may be able to write it.
-	if foreign, ok := errors.AsType[*statefile.OwnerError](statefile.CheckOwner(path)); ok {
-		return nil, &Error{Where: foreign.Path, What: foreign.What, Hint: foreign.Fix}
-	}
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) && named == "" {
-		return &document{}, nil
-	}
-	if err != nil {
-		return nil, &Error{What: "cannot read the configuration", Err: err, Hint: "galeratop config init creates one"}
-	}
-	d, err := parseDocument(path, data)
-	if err != nil {
-		return nil, err
-	}
-	d.readable, d.saved = othersCanRead(path), data
-	return d, nil
-}
-
-func othersCanRead(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().Perm()&0o077 != 0
+	return at(d.path, d.keys.lines[strings.Join(key, keySep)]) + ": " + name
 }
 
 // parseDocument decodes config.toml strictly and validates all values, even for unused clusters.
 func parseDocument(path string, data []byte) (*document, error) {
-	data, err := plainText(path, data)
+	data, err := textfile.TOML(data)
 	if err != nil {
-		return nil, err
+		return nil, textError(path, err)
 	}
-	d := &document{path: path, text: data}
-	decoder := toml.NewDecoder(bytes.NewReader(data)).DisallowUnknownFields()
-	if err := decoder.Decode(&d.config); err != nil {
+	d := &document{path: path}
+	if err := toml.Unmarshal(data, &d.config); err != nil {
 		return nil, decodeError(path, data, err)
 	}
-	d.lines = keyLines(data)
+	d.names, d.keys = slices.Sorted(maps.Keys(d.config.Clusters)), indexKeys(data)
+	if err := d.firstUnknown(); err != nil {
+		return nil, err
+	}
 	if err := d.topLayer().validate(); err != nil {
 		return nil, err
 	}
-	for _, name := range d.clusterNames() {
+	for _, name := range d.names {
 		if err := d.checkCluster(name, d.config.Clusters[name]); err != nil {
 			return nil, err
 		}
@@ -188,15 +148,11 @@ func parseDocument(path string, data []byte) (*document, error) {
 	if err := cmp.Or(d.checkOnFinding(), d.checkIncidents()); err != nil {
 		return nil, err
 	}
-	return d, d.checkCommands(data)
+	return d, d.checkCommands()
 }
 
 // decodeError turns the decoder's report into one line: the first mistake in the file.
 func decodeError(path string, data []byte, err error) error {
-	var strict *toml.StrictMissingError
-	if errors.As(err, &strict) && len(strict.Errors) > 0 {
-		return firstUnknown(path, data, &strict.Errors[0])
-	}
 	var e *toml.DecodeError
 	if !errors.As(err, &e) {
 		return &Error{Where: path, What: strings.TrimPrefix(err.Error(), "toml: ")}
@@ -213,7 +169,7 @@ func decodeError(path string, data []byte, err error) error {
 	if len(key) == 0 {
 		key = keyAt(data, row)
 	}
-	if first := keyLines(data)[strings.Join(key, keySep)]; first > 0 && first < row && strings.Contains(e.Error(), "already exists") {
+	if first := indexKeys(data).lines[strings.Join(key, keySep)]; first > 0 && first < row && strings.Contains(e.Error(), "already exists") {
 		what := "[" + strings.Join(key, ".") + "] is already in line " + strconv.Itoa(first)
 		return &Error{Where: at(path, row), What: what, Hint: "join the two sections, or rename one"}
 	}
@@ -236,10 +192,10 @@ func lineOf(data []byte, row int) string {
 	return lines[row-1]
 }
 
-// firstUnknown finds the unknown key in the document itself: the decoder's report of one in an inline table leaves parts
-// of its path out.
-func firstUnknown(path string, data []byte, reported *toml.DecodeError) error {
-	lines := keyLines(data)
+// firstUnknown reports the first key that the schema lacks. The decoder's strict mode would go through the whole file
+// for each such key, and leave out parts of the path of one in an inline table.
+func (d *document) firstUnknown() error {
+	lines := d.keys.lines
 	var first []string
 	for _, joined := range slices.Sorted(maps.Keys(lines)) {
 		key := strings.Split(joined, keySep)
@@ -248,10 +204,9 @@ func firstUnknown(path string, data []byte, reported *toml.DecodeError) error {
 		}
 	}
 	if first == nil {
-		row, _ := reported.Position()
-		return unknownKey(path, row, reported.Key())
+		return nil
 	}
-	return unknownKey(path, lines[strings.Join(first, keySep)], first)
+	return unknownKey(d.path, lines[strings.Join(first, keySep)], first)
 }
 
 // inSchema returns the type of a key, or nil when there is no such key.
@@ -301,6 +256,8 @@ func schemaStep(t reflect.Type, key string) (next reflect.Type, valid []string) 
 		t = t.Elem()
 	}
 	switch t.Kind() {
+	case reflect.Interface: // it is checked where it is used
+		return t, nil
 	case reflect.Map:
 		return t.Elem(), nil
 	case reflect.Struct:
@@ -333,52 +290,10 @@ func expectedType(key []string) string {
 	}[t.Kind()]
 }
 
-// keyLines walks the document once more and notes the line of every key.
-func keyLines(data []byte) map[string]int {
-	lines := map[string]int{}
-	var p unstable.Parser
-	p.Reset(data)
-	var table []string
-	for p.NextExpression() {
-		switch n := p.Expression(); n.Kind {
-		case unstable.Table, unstable.ArrayTable:
-			table = noteKey(lines, data, nil, n)
-		case unstable.KeyValue:
-			noteValue(lines, data, table, n)
-		}
-	}
-	return lines
-}
-
-// noteKey notes the line of a table or key and returns its full path.
-func noteKey(lines map[string]int, data []byte, table []string, n *unstable.Node) []string {
-	path := slices.Clone(table)
-	for it := n.Key(); it.Next(); {
-		part := it.Node()
-		path = append(path, string(part.Data))
-		joined := strings.Join(path, keySep)
-		if _, ok := lines[joined]; !ok {
-			lines[joined] = 1 + bytes.Count(data[:part.Raw.Offset], []byte("\n"))
-		}
-	}
-	return path
-}
-
-// noteValue notes a key and, below it, those of an inline table.
-func noteValue(lines map[string]int, data []byte, table []string, n *unstable.Node) {
-	path := noteKey(lines, data, table, n)
-	if n.Value().Kind != unstable.InlineTable {
-		return
-	}
-	for it := n.Value().Children(); it.Next(); {
-		noteValue(lines, data, path, it.Node())
-	}
-}
-
 // keyAt finds the longest key that begins on a line, for errors that come without one.
 func keyAt(data []byte, row int) []string {
 	var found []string
-	for joined, num := range keyLines(data) {
+	for joined, num := range indexKeys(data).lines {
 		if key := strings.Split(joined, keySep); num == row && len(key) > len(found) {
 			found = key
 		}

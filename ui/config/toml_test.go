@@ -269,7 +269,7 @@ func TestTheSampleIsValidAsItIsAndWithEverythingSwitchedOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "cluster", strings.Join(d.clusterNames(), " "), "shop-docker shop-k8s shop-prod")
+	equal(t, "cluster", strings.Join(d.names, " "), "shop-docker shop-k8s shop-prod")
 	equal(t, "all commands", *d.config.Clusters["shop-prod"].Service.Status, "systemctl is-active mariadb")
 }
 

@@ -113,12 +113,16 @@ func (l *list) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 
 // refresh reports whether a cluster whose verdict was known has got worse.
 func (l *list) refresh() (worse bool) {
+	before := make(map[string]Status, len(l.List.All))
+	for _, r := range l.List.All {
+		before[r.Name] = r.Status
+	}
 	rows := make([]Row, len(l.clusters))
 	for i, c := range l.clusters {
 		rows[i] = c.Row()
-		worse = worse || slices.ContainsFunc(l.List.All, func(was Row) bool {
-			return was.Name == c.Name && was.Status != Unknown && was.Status.Rank() < rows[i].Status.Rank()
-		})
+		if was, listed := before[c.Name]; listed && was != Unknown {
+			worse = worse || was.Rank() < rows[i].Status.Rank()
+		}
 	}
 	slices.SortFunc(rows, WorstFirst)
 	l.List.All = rows
