@@ -133,29 +133,59 @@ func (c *content) source(columns []string) (string, error) {
 	if c.stored != "" || c.err != nil {
 		return c.stored, c.err
 	}
-	query, err := c.query(columns)
-	return "(" + query + ")", err
+	var query strings.Builder
+	err := c.query(&query, columns, 1)
+	return "(" + query.String() + ")", err
 }
 
-func (c *content) query(columns []string) (string, error) {
-	list, needed, err := "1", slices.Clone(c.keep.columns), cmp.Or(c.err, c.keep.err)
-	for _, name := range distinct(columns) {
+// mostNested is the depth of subqueries past which servers refuse a query.
+const mostNested = 63
+
+var errTooOften = errors.New("the file changes these values too often to follow them")
+
+// query writes a SELECT of some columns. It leaves out the steps that do not affect them.
+func (c *content) query(out *strings.Builder, columns []string, depth int) error {
+	if depth > mostNested {
+		return errTooOften
+	}
+	columns = distinct(columns)
+	for c.leavesAlone(columns) {
+		c = c.parts[0]
+	}
+	needed, err := slices.Clone(c.keep.columns), cmp.Or(c.err, c.keep.err)
+	out.WriteString("SELECT 1")
+	for _, name := range columns {
 		t, replaced := c.set[name]
 		if !replaced {
 			t = columnTerm(name)
 		}
-		list, needed, err = list+", "+t.sql+" AS "+quote.Name(name), append(needed, t.columns...), cmp.Or(err, t.err)
+		out.WriteString(", " + t.sql + " AS " + quote.Name(name))
+		needed, err = append(needed, t.columns...), cmp.Or(err, t.err)
 	}
-	from := cmp.Or(c.stored, "DUAL")
-	if c.parts != nil {
-		queries := make([]string, len(c.parts))
-		for i, part := range c.parts {
-			query, failed := part.query(needed)
-			queries[i], err = query, cmp.Or(err, failed)
+	if err != nil {
+		return err
+	}
+	before, after := " FROM (", ") AS t"
+	if c.parts == nil {
+		after = " FROM " + cmp.Or(c.stored, "DUAL")
+	}
+	for _, part := range c.parts {
+		out.WriteString(before)
+		if err := part.query(out, needed, depth+1); err != nil {
+			return err
 		}
-		from = "(" + strings.Join(queries, " UNION ALL ") + ") AS t"
+		before = " UNION ALL "
 	}
-	return "SELECT " + list + " FROM " + from + " WHERE " + cmp.Or(c.keep.sql, "1"), err
+	out.WriteString(after + " WHERE " + cmp.Or(c.keep.sql, "1"))
+	return nil
+}
+
+// leavesAlone reports whether the last step keeps all rows, and their values in these columns.
+func (c *content) leavesAlone(columns []string) bool {
+	if len(c.parts) != 1 || c.keep.sql != "" || c.keep.err != nil {
+		return false
+	}
+	return !slices.ContainsFunc(columns, func(name string) bool { _, replaced := c.set[name]; return replaced })
 }
 
 func distinct(columns []string) []string {

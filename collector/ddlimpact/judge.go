@@ -42,6 +42,7 @@ type migration struct {
 	grammar grammar
 	parsed  map[string]bool // the forms that the server has taken
 	builtIn map[string]bool
+	answers map[string]bool // see exists
 }
 
 // Judge judges each statement on the schema that the earlier ones leave. It fails if no server can be read.
@@ -64,7 +65,7 @@ func newMigration(c *cluster, o Options) *migration {
 		Options: o, cluster: c, grammar: c.nodes[0],
 		session:  session{defaults: c.nodes[0].server, set: map[string]string{}, changedAt: map[string]int{}},
 		programs: map[string][]program{}, parsed: map[string]bool{}, builtIn: map[string]bool{},
-		tables: map[ddl.Name]*table{}, collations: map[string]string{},
+		tables: map[ddl.Name]*table{}, collations: map[string]string{}, answers: map[string]bool{},
 		doubts: doubts{words: map[string]doubt{}, texts: map[string]string{}},
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model/ddl/script"
 )
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -23,7 +23,7 @@ func must(t *testing.T, err error) {
 }
 
 // offline has read a table big of a million rows, and that there is no a or b. Any further query fails.
-func offline(t *testing.T) *migration {
+func offline(t testing.TB) *migration {
 	sample := &model.Sample{Slow: model.Slow{Locks: &model.Locks{Metadata: true}, Transactions: &model.Transactions{}}}
 	m := newMigration(&cluster{galera: true, nodes: []*node{{
 		Node: &model.Node{Name: "db1"}, broken: errors.New("offline"), locks: &locks{node: &model.Node{Sample: sample}},

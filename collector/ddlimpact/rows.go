@@ -99,8 +99,19 @@ func (m *migration) violated(ctx context.Context, t *table, after *ddl.Table, ri
 	if err != nil {
 		return false, err
 	}
-	found, err := m.scan(ctx, "SELECT 1 FROM "+rows+" AS t WHERE "+condition+" LIMIT 1")
-	return found > 0, err
+	return m.exists(ctx, "SELECT 1 FROM "+rows+" AS t WHERE "+condition+" LIMIT 1")
+}
+
+// exists asks each query once: every write that leaves a key alone gives the same one for that key.
+func (m *migration) exists(ctx context.Context, sql string) (bool, error) {
+	if found, asked := m.answers[sql]; asked {
+		return found, nil
+	}
+	rows, err := m.scan(ctx, sql)
+	if err == nil {
+		m.answers[sql] = rows > 0
+	}
+	return rows > 0, err
 }
 
 var rejoin = strings.NewReplacer("> =", ">=", "< =", "<=", "< >", "<>", "! =", "!=", " (", "(")

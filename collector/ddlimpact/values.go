@@ -106,34 +106,46 @@ func conditionOf(s *ddl.Statement) (condition term) {
 	return condition
 }
 
-// rowsAfter returns the content that a write would leave, or false if that is not known.
-func (m *migration) rowsAfter(ctx context.Context, s *ddl.Statement, t *table, columns []*ddl.Column) (*content, bool) {
-	condition := conditionOf(s)
+// rowChange is what a write does to the content of a table.
+type rowChange struct {
+	before, after *content
+	written       *content // only the rows that it adds or updates, with their new values
+}
+
+// changeOf returns false if the content that a write would leave is not known.
+func (m *migration) changeOf(ctx context.Context, s *ddl.Statement, t *table, columns []*ddl.Column) (rowChange, bool) {
+	condition, c := conditionOf(s), rowChange{before: t.rows}
 	switch {
 	case s.Merges || s.Joined:
-		return nil, false
+		return c, false
 	case s.Kind == ddl.Delete:
-		return t.rows.then(nil, term{sql: "0"}.where(condition, term{sql: "1"})), true
+		c.after = t.rows.then(nil, term{sql: "0"}.where(condition, term{sql: "1"}))
+		return c, true
 	case s.Kind == ddl.Update:
-		return t.rows.then(updated(t, columns, s.Values[0], condition), term{}), true
+		c.after = t.rows.then(updated(t, columns, s.Values[0], condition), term{})
+		c.written = t.rows.then(updated(t, columns, s.Values[0], term{}), condition)
+		return c, true
 	case t.now.Rows+int64(len(s.Values)) > smallTable || len(s.Values) > mostSteps:
-		return nil, false
+		return c, false
 	case s.Query == "":
 		rows := make([]*content, len(s.Values))
 		for i, values := range s.Values {
 			rows[i] = &content{set: newRow(t, columns, values)}
 		}
-		return t.rows.and(rows...), true
+		c.after, c.written = t.rows.and(rows...), c.written.and(rows...)
+		return c, true
 	case s.Source == nil:
-		return nil, false
+		return c, false
 	}
 	from := m.table(ctx, s.Source.Tables[0])
 	if from.err != nil || from.now.Rows > smallTable {
-		return nil, false
+		return c, false
 	}
 	values := selected(s.Source, from)
 	plain := !slices.ContainsFunc(values, func(v ddl.Value) bool { return termOf(v).err != nil }) // COUNT(*) gives one row
-	return t.rows.and(from.rows.then(newRow(t, columns, values), conditionOf(s.Source))), plain && len(values) == len(columns)
+	c.written = from.rows.then(newRow(t, columns, values), conditionOf(s.Source))
+	c.after = t.rows.and(c.written)
+	return c, plain && len(values) == len(columns)
 }
 
 // selected returns the values that a query on one table gives.
@@ -185,8 +197,8 @@ func updated(t *table, columns []*ddl.Column, values []ddl.Value, condition term
 
 // tryWrite looks for a constraint that the rows of a small table meet before a write, and not after it. It reports whether
 // it could look at all of them.
-func (m *migration) tryWrite(ctx context.Context, r *Result, t *table, before *content, columns []*ddl.Column) bool {
-	const mostTried = 200 // each write reads all that came before it
+func (m *migration) tryWrite(ctx context.Context, r *Result, t *table, change rowChange, columns []*ddl.Column) bool {
+	const mostTried = 200 // a check of a key reads all that came before the write
 	if t.rows.err != nil || t.rows.size > mostTried || t.now.Rows > smallTable {
 		return false
 	}
@@ -195,6 +207,9 @@ func (m *migration) tryWrite(ctx context.Context, r *Result, t *table, before *c
 	defer func() { t.rows = after }()
 	for _, c := range m.constraints(ctx, r, t, columns) {
 		t.rows = after
+		if c.To != nil { // it concerns single values, so the earlier writes need not be read again
+			t.rows = change.written
+		}
 		if c.table.now.Rows > smallTable {
 			complete = false
 			continue
@@ -205,7 +220,7 @@ func (m *migration) tryWrite(ctx context.Context, r *Result, t *table, before *c
 		if !found {
 			continue
 		}
-		t.rows = before
+		t.rows = change.before
 		if found, _ := m.violated(ctx, c.table, c.table.now.Table, c.Risk); found {
 			continue
 		}

@@ -88,16 +88,17 @@ func (m *migration) follow(ctx context.Context, r *Result, s *ddl.Statement, t *
 			r.reject("its query does not give %s", humanize.Count(len(columns), "column"))
 		}
 	}
-	before := t.rows
+	var change rowChange
 	if known {
-		t.rows, known = m.rowsAfter(ctx, s, t, columns)
+		change, known = m.changeOf(ctx, s, t, columns)
+		t.rows = change.after
 	}
 	if fired := m.sideEffects(ctx, r, s, t); fired || !known {
 		t.spoil(r.Line)
 	}
 	t.written()
 	t.filled = s.Fills
-	if Worst(r.Notes) == Harmless && t.rows != nil && !m.tryWrite(ctx, r, t, before, columns) && !s.Says("ignore") {
+	if Worst(r.Notes) == Harmless && t.rows != nil && !m.tryWrite(ctx, r, t, change, columns) && !s.Says("ignore") {
 		r.note(Untried, Harmless, "if a row breaks a constraint, the server refuses the write as a whole")
 	}
 }
