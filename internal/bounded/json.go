@@ -8,11 +8,11 @@ import (
 
 const (
 	maxJSON    = 128 << 20
-	maxObjects = 1_000_000 // the three bytes of an empty object become hundreds in memory
+	maxObjects = 500_000 // the three bytes of an empty object become hundreds in memory
 )
 
 // ErrTooManyObjects is for a JSON file that would take too much memory, although its size is within the limit.
-var ErrTooManyObjects = errors.New("more than the limit of a million JSON objects")
+var ErrTooManyObjects = errors.New("more than the limit of 500,000 JSON objects")
 
 // ReadJSON returns the text of a JSON file that galeratop has written. Its errors are of the type *os.PathError.
 func ReadJSON(path string) ([]byte, error) {
