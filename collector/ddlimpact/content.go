@@ -89,6 +89,13 @@ func (t term) where(condition, other term) term {
 	}
 }
 
+// repeats reports whether the term reads a column more than once.
+func (t term) repeats(column string) bool {
+	same := func(name string) bool { return strings.EqualFold(name, column) }
+	first := slices.IndexFunc(t.columns, same)
+	return slices.ContainsFunc(t.columns[first+1:], same)
+}
+
 // then returns the rows that meet a condition, with some of their values replaced. Keys are in lower case.
 func (c *content) then(set map[string]term, keep term) *content {
 	if c == nil || c.err != nil || (len(set) == 0 && keep.sql == "" && keep.err == nil) {
@@ -134,17 +141,20 @@ func (c *content) source(columns []string) (string, error) {
 		return c.stored, c.err
 	}
 	var query strings.Builder
-	err := c.query(&query, columns, 1)
+	err := c.query(&query, columns, 1, 1)
 	return "(" + query.String() + ")", err
 }
 
 // mostNested is the depth of subqueries past which servers refuse a query.
 const mostNested = 63
 
+// mostCopies limits how often a server repeats an expression when it merges subqueries. Each k = k + 1 doubles that.
+const mostCopies = 256
+
 var errTooOften = errors.New("the file changes these values too often to follow them")
 
 // query writes a SELECT of some columns. It leaves out the steps that do not affect them.
-func (c *content) query(out *strings.Builder, columns []string, depth int) error {
+func (c *content) query(out *strings.Builder, columns []string, depth, copies int) error {
 	if depth > mostNested {
 		return errTooOften
 	}
@@ -153,6 +163,7 @@ func (c *content) query(out *strings.Builder, columns []string, depth int) error
 		c = c.parts[0]
 	}
 	needed, err := slices.Clone(c.keep.columns), cmp.Or(c.err, c.keep.err)
+	doubles := false
 	out.WriteString("SELECT 1")
 	for _, name := range columns {
 		t, replaced := c.set[name]
@@ -161,17 +172,24 @@ func (c *content) query(out *strings.Builder, columns []string, depth int) error
 		}
 		out.WriteString(", " + t.sql + " AS " + quote.Name(name))
 		needed, err = append(needed, t.columns...), cmp.Or(err, t.err)
+		doubles = doubles || t.repeats(name)
 	}
 	if err != nil {
 		return err
 	}
 	before, after := " FROM (", ") AS t"
+	if doubles {
+		copies *= 2
+	}
+	if copies > mostCopies && len(c.parts) == 1 {
+		after, copies = " LIMIT 18446744073709551615) AS t", 1 // a subquery with a limit is not merged
+	}
 	if c.parts == nil {
 		after = " FROM " + cmp.Or(c.stored, "DUAL")
 	}
 	for _, part := range c.parts {
 		out.WriteString(before)
-		if err := part.query(out, needed, depth+1); err != nil {
+		if err := part.query(out, needed, depth+1, copies); err != nil {
 			return err
 		}
 		before = " UNION ALL "
