@@ -4,16 +4,19 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"iter"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
 )
 
 // TestWritingProcess is a helper process that appends to a recording until it is killed or the disk is full.
@@ -191,7 +194,7 @@ func BenchmarkSeek(b *testing.B) {
 			b.Fatal(err)
 		}
 		i, second := rand.IntN(24*60), rand.IntN(60)
-		for s, err := range r.lines(i) {
+		for s, err := range r.lines(&r.parts[r.find(modeltest.Noon.Add(time.Duration(i)*time.Minute))]) {
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -201,4 +204,39 @@ func BenchmarkSeek(b *testing.B) {
 		}
 		r.Close()
 	}
+}
+
+// BenchmarkCopy reads a minute and writes it again, as a bundle does.
+func BenchmarkCopy(b *testing.B) {
+	write := func(name string, all iter.Seq[*model.Snapshot]) string {
+		path := filepath.Join(b.TempDir(), name)
+		w, err := Append(path)
+		if err != nil {
+			b.Fatal(err)
+		}
+		for s := range all {
+			err = errors.Join(err, w.Add(s))
+		}
+		if err := errors.Join(err, w.Close()); err != nil {
+			b.Fatal(err)
+		}
+		return path
+	}
+	minute := make([]*model.Snapshot, 60)
+	for i := range minute {
+		minute[i] = busy(i, 100)
+		minute[i].Version = model.SnapshotVersion
+	}
+	r := opened(b, write("minute.gtr", slices.Values(minute)))
+	all := r.Between(time.Time{}, time.Time{}, func(err error) { b.Error(err) })
+	b.Run("read", func(b *testing.B) {
+		for b.Loop() {
+			ticksOf(all)
+		}
+	})
+	b.Run("read and write", func(b *testing.B) {
+		for b.Loop() {
+			write("copy.gtr", all)
+		}
+	})
 }

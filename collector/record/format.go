@@ -20,19 +20,20 @@ import (
 //
 // Within a part, a node's slow readings are written only when they were refreshed; a line without one inherits it from
 // the line before. The same goes for unchanged threads, except in version 1 files.
+//
+// Parts and lines are in the order in which they were recorded. Their times are not, if the clock was set back.
 
 const (
 	formatVersion = 3
 	skippable     = 0x184D2A50 // magic number of a skippable zstd frame
 	maxHeadBytes  = 1 << 10
-	maxPartBytes  = 256 << 20 // uncompressed; no valid part is larger
 )
 
 // head describes the part that follows it.
 type head struct {
 	Version int       `json:"galeratop"`
-	From    time.Time `json:"from"`
-	To      time.Time `json:"to"`
+	From    time.Time `json:"from"` // of the first line
+	To      time.Time `json:"to"`   // of the last
 	Lines   int       `json:"lines"`
 	Size    int64     `json:"size"` // compressed
 }

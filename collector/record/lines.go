@@ -4,13 +4,14 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"math"
 	"os"
 	"time"
+
+	"github.com/goccy/go-json"
 )
 
 // A recording may also be plain text with one whole snapshot per line, as record prints it. It has no events. Runs of
@@ -33,14 +34,15 @@ func index(file *os.File) (parts []partRef, cut error) {
 // scanLines skips what is no snapshot, such as a warning in a file that also took the standard error.
 func scanLines(file *os.File) (parts []partRef, cut error) {
 	in := bufio.NewScanner(io.NewSectionReader(file, 0, math.MaxInt64))
-	in.Buffer(nil, maxPartBytes)
+	in.Buffer(make([]byte, 64<<10), maxLineBytes)
 	var start, end int64 // of the line
 	in.Split(func(data []byte, atEOF bool) (int, []byte, error) {
 		size, row, err := bufio.ScanLines(data, atEOF)
 		start, end = end, end+int64(size)
 		return size, row, err
 	})
-	for number := 1; in.Scan(); number++ {
+	number := 1
+	for ; in.Scan(); number++ {
 		if number == 1 && isUTF16(in.Bytes()) {
 			return nil, errUTF16
 		}
@@ -53,13 +55,15 @@ func scanLines(file *os.File) (parts []partRef, cut error) {
 		case !ok && cut == nil:
 			cut = fmt.Errorf("line %d is not a whole snapshot", number)
 		case !ok:
-		case len(parts) > 0 && s.At.Before(parts[len(parts)-1].To):
-			cut = cmp.Or(cut, fmt.Errorf("line %d is older than the one before it", number))
 		default:
 			from := start + int64(len(in.Bytes())-len(row))
 			next := partRef{head: head{From: s.At, To: s.At, Lines: 1, Size: end - from}, at: from, file: file, plain: true}
+			next.earliest, next.latest = s.At, s.At
 			parts = withLine(parts, next, s.Same != nil)
 		}
+	}
+	if errors.Is(in.Err(), bufio.ErrTooLong) {
+		return parts, fmt.Errorf("line %d %w", number, errLongLine)
 	}
 	if len(parts) == 0 && cut != nil {
 		cut = fmt.Errorf("it is neither a recording nor one JSON snapshot per line: %w", cut)
@@ -79,11 +83,12 @@ type outline struct {
 	Same    *struct{}  `json:"same"` // only in what zstdcat made of a recording
 }
 
-func outlineOf(row []byte) (s outline, isSnapshot bool) {
+func outlineOf(row []byte) (_ outline, isSnapshot bool) {
 	// top tries each slow log as a recording first, and a decoder is slow to refuse millions of lines.
 	if !bytes.HasPrefix(bytes.TrimSpace(row), []byte("{")) {
-		return s, false
+		return outline{}, false
 	}
+	var s outline
 	err := json.Unmarshal(row, &s)
 	return s, err == nil && s.Version > 0 && !s.At.IsZero() && s.Nodes != nil
 }
@@ -95,10 +100,11 @@ func withLine(parts []partRef, next partRef, dependent bool) []partRef {
 		return append(parts, next)
 	}
 	last := &parts[len(parts)-1]
-	full := last.Lines >= maxPartLines || last.Size >= maxPlainBytes
-	if last.at+last.Size != next.at || last.Size >= maxPartBytes || (full && !dependent) {
+	full := last.Lines >= maxPartLines || last.Size >= maxPlainBytes || next.From.Before(last.To)
+	if last.at+last.Size != next.at || last.Size+next.Size > maxPartBytes || (full && !dependent) {
 		return append(parts, next)
 	}
 	last.To, last.Lines, last.Size = next.To, last.Lines+1, last.Size+next.Size
+	last.earliest, last.latest = earliest(last.earliest, next.From), latest(last.latest, next.To)
 	return parts
 }

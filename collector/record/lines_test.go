@@ -60,7 +60,6 @@ func TestJSONLinesAreARecording(t *testing.T) {
 		"no last line end": {strings.TrimSpace(clean), 5, 0},
 		"a cut last line":  {clean[:len(clean)-100], 4, 1},
 		"warnings":         {"a warning\n" + strings.Replace(clean, "\n", "\nanother\n", 1), 5, 1},
-		"time goes back":   {clean + printed(t, 2), 5, 1},
 		"several parts":    {printed(t, long), long, 0},
 		"from zstdcat":     {unpacked(t, inParts(t, long, 7)), long, 0},
 	} {

@@ -56,13 +56,13 @@ func (p *Player) Event(ctx context.Context, from time.Time, back bool) time.Time
 	return time.Time{}
 }
 
-// Span returns the times of the first and last snapshot.
+// Span returns the earliest and the latest time.
 func (p *Player) Span() (from, to time.Time) { return p.reader.Span() }
 
 // Over reports whether the end was reached.
 func (p *Player) Over() bool { return p.over.Load() }
 
-// Before yields the snapshots in the span before the start or seek position.
+// Before yields the snapshots in the span before the start, the last seek or the last step back of the clock.
 func (p *Player) Before(span time.Duration) iter.Seq[*model.Snapshot] {
 	from := *p.from.Load()
 	return p.reader.Between(from.Add(-span), from.Add(-1), p.failed)
@@ -103,10 +103,15 @@ func (p *Player) Run(ctx context.Context) {
 // play reports whether it reached the end without being interrupted.
 func (p *Player) play(ctx context.Context) (end bool) {
 	var before time.Time
-	_, last := p.reader.Span()
-	for s := range p.reader.Between(*p.from.Load(), last, p.failed) {
+	from := p.from.Load()
+	for s := range p.reader.onwards(*from, p.failed) {
 		if !p.wait(ctx, before, s.At) {
 			return false
+		}
+		if s.At.Before(before) { // The console takes a step of the clock for a jump, and asks what came before.
+			step := new(s.At)
+			p.from.CompareAndSwap(from, step)
+			from = step
 		}
 		before = s.At
 		select {

@@ -4,14 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"iter"
 	"os"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -31,13 +29,41 @@ type Reader struct {
 	Damage error
 }
 
-var errTruncated = errors.New("its last part is incomplete")
+var (
+	errTruncated = errors.New("its last part is incomplete")
+	errDamaged   = errors.New("is damaged")
+)
 
 type partRef struct {
 	head
 	at    int64
 	file  *os.File
 	plain bool // not compressed
+	// No line is outside these times.
+	earliest, latest time.Time
+}
+
+// packedPart allows for a step of the clock within the part, which earlier releases did not end there. The lines
+// before it are within partSpan of the first, and those after it within partSpan of the last.
+func packedPart(h head, at int64, file *os.File) partRef {
+	return partRef{
+		head: h, at: at, file: file,
+		earliest: earliest(h.From, h.To.Add(-partSpan)), latest: latest(h.To, h.From.Add(partSpan)),
+	}
+}
+
+func earliest(times ...time.Time) time.Time { return slices.MinFunc(times, time.Time.Compare) }
+func latest(times ...time.Time) time.Time   { return slices.MaxFunc(times, time.Time.Compare) }
+
+// overlaps reports whether the part may have lines in a period. If to is zero, that has no end.
+func (p *partRef) overlaps(from, to time.Time) bool {
+	return !p.latest.Before(from) && (to.IsZero() || !p.earliest.After(to))
+}
+
+// fault completes the error of a part.
+func (p *partRef) fault(err error) error {
+	return fmt.Errorf("the part from %s to %s %w", p.From.Local().Format(time.TimeOnly),
+		p.To.Local().Format(time.TimeOnly), err)
 }
 
 // Open opens a recording, or a file with one JSON snapshot per line.
@@ -74,7 +100,8 @@ func (r *Reader) open(path string) error {
 	if before, err := os.Open(OldPath(path)); err == nil {
 		r.files = append(r.files, before)
 		old, cut := index(before)
-		if n := len(old); n > 0 && (len(parts) == 0 || !old[n-1].To.After(parts[0].From)) {
+		isCopied := func(p partRef) bool { return p.From.Equal(old[0].From) }
+		if len(old) > 0 && !slices.ContainsFunc(parts, isCopied) {
 			parts, r.Damage = append(old, parts...), cmp.Or(r.Damage, cut)
 		}
 	}
@@ -96,7 +123,7 @@ func scan(file *os.File) (parts []partRef, end int64, cut error) {
 			err = errTruncated
 		}
 		if err == nil {
-			parts, end, next, searched = append(parts, partRef{head: h, at: at, file: file}), at+h.Size, at+h.Size, at
+			parts, end, next, searched = append(parts, packedPart(h, at, file)), at+h.Size, at+h.Size, at
 			continue
 		}
 		// Search from inside the previous part: its size field may be what is corrupt.
@@ -120,60 +147,55 @@ func (r *Reader) Close() {
 	}
 }
 
-// Parts returns the number of parts.
-func (r *Reader) Parts() int { return len(r.parts) }
-
-// Span returns the times of the first and last snapshot.
-func (r *Reader) Span() (from, to time.Time) { return r.parts[0].From, r.parts[len(r.parts)-1].To }
-
-// Find returns the index of the part that contains t, or of the next one.
-func (r *Reader) Find(t time.Time) int {
-	i := sort.Search(len(r.parts), func(i int) bool { return !r.parts[i].To.Before(t) })
-	return min(i, len(r.parts)-1)
+// Span returns the earliest and the latest time.
+func (r *Reader) Span() (from, to time.Time) {
+	from = r.parts[0].From
+	for i := range r.parts {
+		p := &r.parts[i]
+		from, to = earliest(from, p.From, p.To), latest(to, p.From, p.To)
+	}
+	return from, to
 }
 
-// Part returns the snapshots of part i, each with only its new events.
-func (r *Reader) Part(i int) (out []*model.Snapshot, err error) {
-	for s, failed := range r.lines(i) {
-		if failed != nil {
-			return out, failed
-		}
-		out = append(out, s)
+// End returns the time of the snapshot that was recorded last. It is not the latest if the clock was set back.
+func (r *Reader) End() time.Time { return r.parts[len(r.parts)-1].To }
+
+// find returns the index of the first part that contains t, or else of the one that begins soonest after it, or else
+// the number of parts. A zero t is the beginning.
+func (r *Reader) find(t time.Time) int {
+	if t.IsZero() {
+		return 0
 	}
-	return out, nil
+	next := len(r.parts)
+	for i := range r.parts {
+		p := &r.parts[i]
+		switch {
+		case t.After(p.latest):
+		case !t.Before(p.From):
+			return i
+		case next == len(r.parts) || p.From.Before(r.parts[next].From):
+			next = i
+		}
+	}
+	return next
 }
 
 // lines decodes a part lazily. It stops after yielding an error.
-func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
+func (r *Reader) lines(p *partRef) iter.Seq2[*model.Snapshot, error] {
 	return func(yield func(*model.Snapshot, error) bool) {
-		p := &r.parts[i]
 		text, err := r.text(p)
 		if err != nil {
 			yield(nil, err)
 			return
 		}
-		slow, threads := map[string]*model.Slow{}, map[string]threadIndex{}
+		d := partDecoder{nodes: map[string]*carried{}}
 		for row := range bytes.Lines(text) {
-			l := line{Snapshot: &model.Snapshot{}}
-			if err := json.Unmarshal(row, &l); err != nil {
-				yield(nil, fmt.Errorf("the part from %s has a line that is not a snapshot: %w", p.From.Local().Format(time.TimeOnly), err))
+			s, err := d.decode(row)
+			if err != nil {
+				yield(nil, p.fault(err))
 				return
 			}
-			if l.Version != model.SnapshotVersion {
-				yield(nil, fmt.Errorf("it has snapshots of version %d, and this galeratop reads version %d", l.Version, model.SnapshotVersion))
-				return
-			}
-			l.Events = l.New
-			for _, n := range l.Nodes {
-				if n != nil && n.Sample != nil {
-					restoreCuts(n.Sample)
-					restoreUnchanged(&n.Sample.Slow, slow[n.ID])
-					slow[n.ID] = &n.Sample.Slow
-					list := threads[n.ID].decode(n.Sample.Processes.Rows, l.Same[n.ID])
-					n.Sample.Processes.Rows, threads[n.ID] = list, indexThreads(list)
-				}
-			}
-			if !yield(l.Snapshot, nil) {
+			if !yield(s, nil) {
 				return
 			}
 		}
@@ -182,6 +204,9 @@ func (r *Reader) lines(i int) iter.Seq2[*model.Snapshot, error] {
 
 // text returns the decompressed contents of a part.
 func (r *Reader) text(p *partRef) ([]byte, error) {
+	if p.Size > maxPartBytes {
+		return nil, p.fault(errLargePart)
+	}
 	packed := make([]byte, p.Size)
 	if _, err := p.file.ReadAt(packed, p.at); err != nil {
 		return nil, err
@@ -190,22 +215,34 @@ func (r *Reader) text(p *partRef) ([]byte, error) {
 		return packed, nil
 	}
 	text, err := r.unzip.DecodeAll(packed, nil)
-	if err != nil {
-		return nil, fmt.Errorf("the part from %s to %s is damaged: %w", p.From.Local().Format(time.TimeOnly), p.To.Local().Format(time.TimeOnly), err)
+	switch {
+	case errors.Is(err, zstd.ErrDecoderSizeExceeded):
+		return nil, p.fault(errLargePart)
+	case err != nil:
+		return nil, p.fault(errDamaged)
 	}
 	return text, nil
 }
 
-// Between yields the snapshots in a time range, each with only its new events. Unreadable parts are skipped and
-// reported to failed.
-func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model.Snapshot] {
+// read yields the snapshots of the parts that wanted accepts, each with only its new events. Unreadable parts are
+// skipped and reported to failed.
+func (r *Reader) read(parts []partRef, wanted func(*partRef) bool, failed func(error)) iter.Seq[*model.Snapshot] {
 	return func(yield func(*model.Snapshot) bool) {
-		for i := r.Find(from); i < len(r.parts) && !r.parts[i].From.After(to); i++ {
-			for s, err := range r.lines(i) {
+		oversized := 0
+		for i := range parts {
+			if !wanted(&parts[i]) {
+				continue
+			}
+			for s, err := range r.lines(&parts[i]) {
+				if _, is := errors.AsType[*limitError](err); is {
+					oversized++
+				}
 				switch {
+				case oversized == maxOversized:
+					failed(fmt.Errorf("%w; after %d such parts, the rest was not read", err, oversized))
+					return
 				case err != nil:
 					failed(err)
-				case s.At.Before(from) || s.At.After(to):
 				case !yield(s):
 					return
 				}
@@ -214,27 +251,58 @@ func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model
 	}
 }
 
+// Between yields the snapshots of a period in the order of their recording, and reads only the parts that can have
+// any. If to is zero, the period has no end. Unreadable parts are skipped and reported to failed.
+func (r *Reader) Between(from, to time.Time, failed func(error)) iter.Seq[*model.Snapshot] {
+	return func(yield func(*model.Snapshot) bool) {
+		for s := range r.read(r.parts, func(p *partRef) bool { return p.overlaps(from, to) }, failed) {
+			if !s.At.Before(from) && (to.IsZero() || !s.At.After(to)) && !yield(s) {
+				return
+			}
+		}
+	}
+}
+
+// onwards yields the snapshot of a time and all that were recorded after it, whatever their times.
+func (r *Reader) onwards(from time.Time, failed func(error)) iter.Seq[*model.Snapshot] {
+	return func(yield func(*model.Snapshot) bool) {
+		begun := false
+		for s := range r.read(r.parts[r.find(from):], func(*partRef) bool { return true }, failed) {
+			begun = begun || !s.At.Before(from)
+			if begun && !yield(s) {
+				return
+			}
+		}
+	}
+}
+
 // WithEvents yields the snapshots with new events after at, or with back before it, nearest first. It parses only the
 // parts that have events.
 func (r *Reader) WithEvents(ctx context.Context, at time.Time, back bool, failed func(error)) iter.Seq[*model.Snapshot] {
-	step := 1
+	step, from, to := 1, at, time.Time{}
 	if back {
-		step = -1
+		step, from, to = -1, time.Time{}, at
+	}
+	hasEvents := func(p *partRef) bool {
+		if ctx.Err() != nil || !p.overlaps(from, to) {
+			return false
+		}
+		text, err := r.text(p)
+		return err != nil || bytes.Contains(text, []byte(`"events":[`))
 	}
 	return func(yield func(*model.Snapshot) bool) {
-		for i := r.Find(at); i >= 0 && i < len(r.parts) && ctx.Err() == nil; i += step {
-			if text, err := r.text(&r.parts[i]); err == nil && !bytes.Contains(text, []byte(`"events":[`)) {
-				continue
+		parts := slices.Clone(r.parts)
+		slices.SortStableFunc(parts, func(a, b partRef) int { return step * a.From.Compare(b.From) })
+		for part := range slices.Chunk(parts, 1) {
+			var found []*model.Snapshot
+			for s := range r.read(part, hasEvents, failed) {
+				if len(s.Events) > 0 && s.At.Compare(at) == step {
+					found = append(found, s)
+				}
 			}
-			all, err := r.Part(i)
-			if err != nil {
-				failed(err)
-			}
-			if back {
-				slices.Reverse(all)
-			}
-			for _, s := range all {
-				if len(s.Events) > 0 && s.At.Compare(at) == step && !yield(s) {
+			slices.SortStableFunc(found, func(a, b *model.Snapshot) int { return step * a.At.Compare(b.At) })
+			for _, s := range found {
+				if !yield(s) {
 					return
 				}
 			}

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -72,13 +73,7 @@ func all(t *testing.T, path string) (out []*model.Snapshot, troubles int) {
 	if r.Damage != nil {
 		troubles++
 	}
-	for i := range r.Parts() {
-		list, err := r.Part(i)
-		if err != nil {
-			troubles++
-		}
-		out = append(out, list...)
-	}
+	out = slices.Collect(r.Between(time.Time{}, time.Time{}, func(error) { troubles++ }))
 	return out, troubles
 }
 

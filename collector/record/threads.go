@@ -133,6 +133,9 @@ func (r threadIndex) decode(left []model.Process, s *threadDelta) []model.Proces
 		for _, p := range r.part(turn[1:]) {
 			goOn(p)
 		}
+		if len(out) > maxRows { // A run can be named again and again.
+			return out
+		}
 	}
 	for _, id := range s.Threads {
 		if old := r.thread(id); id == 0 {

@@ -2,13 +2,13 @@ package record
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"syscall"
 	"time"
 
+	"github.com/goccy/go-json"
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/galeratop/galeratop/model"
@@ -18,6 +18,7 @@ import (
 const (
 	maxPartLines = 64
 	partSpan     = time.Minute
+	fullPart     = maxPartBytes / 8 // bytes; 64 lines of a pile-up could be more than a reader takes
 )
 
 var errLocked = errors.New("another galeratop is writing it")
@@ -75,6 +76,12 @@ func (w *Writer) Add(s *model.Snapshot) error {
 	if w.begun.IsZero() {
 		w.begun = s.At
 	}
+	// A step back begins a new part, so that each head spans the times of its lines. Round drops the monotonic clock.
+	if s.At.Round(0).Before(w.head.To) {
+		if err := w.Flush(); err != nil {
+			return err
+		}
+	}
 	if w.head.Lines == 0 {
 		w.head, w.slow, w.rows = head{Version: formatVersion, From: s.At}, map[string]model.Slow{}, map[string]threadIndex{}
 	}
@@ -88,7 +95,8 @@ func (w *Writer) Add(s *model.Snapshot) error {
 		return err
 	}
 	w.head.To = s.At
-	if w.head.Lines++; w.head.Lines >= maxPartLines || s.At.Sub(w.head.From) >= partSpan {
+	w.head.Lines++
+	if w.head.Lines >= maxPartLines || s.At.Sub(w.head.From) >= partSpan || w.text.Len() >= fullPart {
 		return w.Flush()
 	}
 	return nil

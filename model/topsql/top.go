@@ -240,9 +240,12 @@ func (r *topRing) sum(slot int64) Measure {
 
 func slotOf(at time.Time) int64 { return at.UnixNano() / int64(topSlot) }
 
-// Add records a snapshot. Repeated or older ones are ignored.
+// followsClock reports whether time may go backwards: in a period of a recording, only the clock can be the cause.
+func (t *Top) followsClock() bool { return t.period && t.Past }
+
+// Add records a snapshot. Repeated ones are ignored, and older ones too, except in a period of a recording.
 func (t *Top) Add(s *model.Snapshot) {
-	if s.Tick == t.tick && s.At.Equal(t.now) || s.At.Before(t.now) {
+	if (s.Tick == t.tick && s.At.Equal(t.now)) || (s.At.Before(t.now) && !t.followsClock()) {
 		return
 	}
 	if t.started.IsZero() {
@@ -308,6 +311,9 @@ func (t *Top) addNode(tn *topNode, n *model.Node) {
 	if tn.uuid != s.Server.UUID || s.Status.Uptime.Or(0) < tn.uptime.Or(0) {
 		tn.restart()
 	}
+	if t.followsClock() {
+		tn.stepBack(s, t.From)
+	}
 	tn.whole = s.Server.Flavour != "" && s.Server.Flavour != model.FlavourMariaDB
 	tn.uuid, tn.uptime = s.Server.UUID, s.Status.Uptime
 	tn.setSource(t.sourceOf(s))
@@ -316,6 +322,16 @@ func (t *Top) addNode(tn *topNode, n *model.Node) {
 	if d := s.Slow.Digests; tn.source == FromDigests && d.At.After(tn.read) {
 		t.addDigests(tn, d)
 		tn.read = d.At
+	}
+}
+
+// stepBack treats a reading that seems older than the one before it as the first after a gap.
+func (n *topNode) stepBack(s *model.Sample, from time.Time) {
+	if s.At.Before(n.last) {
+		n.last = time.Time{}
+	}
+	if d := s.Slow.Digests; d != nil && d.At.Before(n.read) {
+		n.read, n.based = from, false
 	}
 }
 

@@ -1,6 +1,7 @@
 package bundle
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,7 +22,7 @@ import (
 
 // Source is the input of a bundle.
 type Source struct {
-	// Past yields the snapshots, oldest first, each with only its new events.
+	// Past yields the snapshots in the order in which they were taken, each with only its new events.
 	Past iter.Seq[*model.Snapshot]
 	// Since is the earliest time of log lines and actions to include; zero means the first snapshot.
 	Since   time.Time
@@ -60,7 +61,8 @@ type bundle struct {
 
 type file struct{ name, about, text string }
 
-var errEmpty = errors.New("there is nothing to bundle: no snapshot was taken in that time")
+// ErrEmpty is the error for a period without snapshots.
+var ErrEmpty = errors.New("there is nothing to bundle: no snapshot was taken in that time")
 
 // Write writes a bundle to a new file.
 func Write(ctx context.Context, path string, s Source) (*Summary, error) {
@@ -129,14 +131,7 @@ func (b *bundle) record(ctx context.Context, path string) error {
 		if b.redactor != nil {
 			s = b.masked(s)
 		}
-		if b.last == nil {
-			b.From, b.firstSnapshot = s.At, s.At
-			if !b.Since.IsZero() && b.Since.Before(s.At) {
-				b.From = b.Since
-			}
-			what := "the recording begins: " + verdict(s)
-			b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: what})
-		}
+		b.cover(s)
 		// Event numbers start over whenever the recorder restarts.
 		numbered := *s
 		numbered.Events = slices.Clone(s.Events)
@@ -149,16 +144,34 @@ func (b *bundle) record(ctx context.Context, path string) error {
 			return errors.Join(err, w.Close())
 		}
 		b.watch(s)
-		b.last, b.To = s, s.At
+		b.last = s
 		b.Snapshots++
 	}
 	if err := errors.Join(ctx.Err(), w.Close()); err != nil {
 		return err
 	}
 	if b.last == nil {
-		return errEmpty
+		return ErrEmpty
 	}
 	return nil
+}
+
+// cover widens the period to the next snapshot, and notes where the recording begins and where its clock goes back.
+func (b *bundle) cover(s *model.Snapshot) {
+	switch {
+	case b.last == nil:
+		b.From, b.firstSnapshot = cmp.Or(b.Since, s.At), s.At
+		what := "the recording begins: " + verdict(s)
+		b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: what})
+	case s.At.Round(0).Before(b.last.At):
+		what := "the recorder's clock was set back from " + b.last.At.Local().Format(time.DateTime) +
+			": what it saw until then came before this row"
+		b.entries = append(b.entries, entry{at: s.At, source: sourceSelf, what: what})
+	}
+	if s.At.Before(b.From) {
+		b.From = s.At
+	}
+	b.To = latest(b.To, s.At)
 }
 
 // WithEventsAfter returns a copy of s with only the events numbered above last, and the highest number seen.

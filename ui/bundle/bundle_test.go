@@ -166,7 +166,7 @@ func TestTheTimeLineHasEventsLogsAndActionsInTheirOrder(t *testing.T) {
 func TestWriteOverwritesNothingAndCleansUpAfterAFailure(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "x.tar.gz")
 	empty := Source{Past: func(func(*model.Snapshot) bool) {}}
-	if _, err := Write(t.Context(), name, empty); !errors.Is(err, errEmpty) {
+	if _, err := Write(t.Context(), name, empty); !errors.Is(err, ErrEmpty) {
 		t.Error(err)
 	}
 	if _, err := os.Stat(name); !errors.Is(err, os.ErrNotExist) {

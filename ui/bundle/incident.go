@@ -67,7 +67,8 @@ func (b *bundle) watch(s *model.Snapshot) {
 	before := b.watched
 	b.watched = map[model.FindingID]int{}
 	for _, i := range before {
-		b.troubles[i].ended, b.troubles[i].open = s.At, false
+		b.troubles[i].lastUntil(s.At)
+		b.troubles[i].open = false
 	}
 	for i := range s.Findings {
 		f := &s.Findings[i]
@@ -94,7 +95,19 @@ func (b *bundle) troubleOf(f *model.Finding, s *model.Snapshot) trouble {
 		t.fault = timeline.FaultOutage
 	}
 	t.slows = t.fault == 0 && f.Rule == "flow-control"
+	t.lastUntil(s.At)
 	return t
+}
+
+// lastUntil moves the end. If the clock was set back meanwhile, the beginning and so the length are no longer known.
+func (p *period) lastUntil(at time.Time) {
+	if at.Round(0).Before(p.ended) {
+		p.earliest = time.Time{}
+	}
+	if at.Round(0).Before(p.began) {
+		p.earliest, p.began = time.Time{}, at
+	}
+	p.ended = at
 }
 
 // loggedTrouble ends an interruption without a logged end if the last snapshot shows that it is over.

@@ -80,3 +80,22 @@ func TestMaskingKeepsOwnCommandsAndHidesHomes(t *testing.T) {
 		t.Errorf("want the path without its owner, got %q", got)
 	}
 }
+
+func TestAnIncidentAcrossAStepOfTheClockHasNoLength(t *testing.T) {
+	b := &bundle{}
+	fault := []model.Finding{{Rule: "no-primary", Kind: model.KindFault, Level: model.LevelWarning, Since: minute(10)}}
+	for _, s := range []*model.Snapshot{
+		{At: minute(0)}, {At: minute(10), Findings: fault}, {At: minute(-170), Findings: fault}, {At: minute(-169)},
+	} {
+		b.cover(s)
+		b.watch(s)
+		b.last = s
+	}
+	want := period{began: minute(-170), ended: minute(-169)}
+	if got := b.incidents(); len(got) != 1 || got[0].period != want {
+		t.Errorf("got %+v", got)
+	}
+	if !b.From.Equal(minute(-170)) || !b.To.Equal(minute(10)) {
+		t.Errorf("it covers %v to %v", b.From, b.To)
+	}
+}

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"time"
@@ -74,8 +75,11 @@ func runBundle(
 	hosts := HostsOf(t)
 	s := bundle.Source{Cluster: t.Cluster, Hosts: &hosts, Audit: &actions.Audit{Path: audit, ReadOnly: true}, Plain: o.plain}
 	var end func()
+	var skipped []error
 	if o.recording != "" {
-		end, err = bundleFromRecording(std, &o, &s)
+		end, err = bundleFromRecording(&o, &s, func(err error) {
+			skipped = append(skipped, fmt.Errorf("%s: %w", o.recording, err))
+		})
 	} else {
 		end, err = bundleFromCluster(ctx, std, sessions, t, &o, &s)
 	}
@@ -85,6 +89,12 @@ func runBundle(
 	defer end()
 	path := cmp.Or(o.output, bundle.Name(cmp.Or(s.Cluster, "cluster"), time.Now()))
 	made, err := bundle.Write(ctx, path, s)
+	if errors.Is(err, bundle.ErrEmpty) && len(skipped) > 0 {
+		return skipped[len(skipped)-1]
+	}
+	for _, why := range skipped {
+		std.warn(model.Printable(why.Error(), 500))
+	}
 	if err != nil {
 		return err
 	}
@@ -97,20 +107,18 @@ func runBundle(
 }
 
 // bundleFromRecording fills s from the file given with --recording.
-func bundleFromRecording(std *streams, o *bundleOptions, s *bundle.Source) (end func(), err error) {
+func bundleFromRecording(o *bundleOptions, s *bundle.Source, skipped func(error)) (end func(), err error) {
 	r, err := record.Open(o.recording)
 	if err != nil {
 		return nil, err
 	}
-	_, last := r.Span()
-	to := cmp.Or(o.until.In(time.Local, last), last)
-	from := o.since.In(time.Local, to)
-	s.Since = from
-	skipped := func(err error) { std.warn(o.recording + ": " + model.Printable(err.Error(), 500)) }
+	last := endOf(r, &o.since, &o.until)
+	to := o.until.In(time.Local, last)
+	s.Since = o.since.In(time.Local, cmp.Or(to, last))
 	if r.Damage != nil {
 		skipped(r.Damage)
 	}
-	s.Past = r.Between(from, to, skipped)
+	s.Past = r.Between(s.Since, to, skipped)
 	return r.Close, nil
 }
 
@@ -130,7 +138,7 @@ func bundleFromCluster(
 		return nil, err
 	}
 	s.Cluster, s.Since = clusterName(t, first), from
-	past, notice := recordedSnapshots(t, from, now)
+	past, notice := recordedSnapshots(t, from, recordedUntil(t.Recording, now))
 	if notice != "" {
 		std.warn(notice)
 	}
@@ -145,6 +153,22 @@ func bundleFromCluster(
 		sampleUntilSettled(ctx, std, col.Snapshots(), first)(yield)
 	}
 	return stop, nil
+}
+
+// recordedUntil returns now, unless a recording has later times, from before the clock was set back.
+func recordedUntil(path string, now time.Time) time.Time {
+	if path == "" {
+		return now
+	}
+	r, err := record.Open(path)
+	if err != nil {
+		return now
+	}
+	defer r.Close()
+	if _, latest := r.Span(); latest.After(now) {
+		return latest
+	}
+	return now
 }
 
 // sampleUntilSettled yields snapshots for watchFor, and longer while findings are still unconfirmed.

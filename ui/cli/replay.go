@@ -1,10 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,6 +39,16 @@ func newReplayCommand(std *streams, res *resolver) *cobra.Command {
 	return c
 }
 
+// endOf returns the moment from which the flags count back in a recording. After the clock was set back, 10m still
+// reaches back from what was recorded last, while 14:30 may be a later time of that day.
+func endOf(r *record.Reader, flags ...*timeFlag) time.Time {
+	_, latest := r.Span()
+	if slices.ContainsFunc(flags, (*timeFlag).IsTimeOfDay) && latest.Sub(r.End()) < 24*time.Hour {
+		return latest
+	}
+	return r.End()
+}
+
 func runReplay(ctx context.Context, std *streams, res *resolver, f config.Flags, since *timeFlag, loop bool) error {
 	if err := std.needTerminal(); err != nil {
 		return err
@@ -49,7 +59,7 @@ func runReplay(ctx context.Context, std *streams, res *resolver, f config.Flags,
 	}
 	defer r.Close()
 	first, last := r.Span()
-	start := cmp.Or(since.In(time.Local, last), first)
+	start := since.In(time.Local, endOf(r, since))
 	if start.After(last) {
 		return usage("--since %s: the recording ends at %s", since, last.Local().Format(time.DateTime))
 	}

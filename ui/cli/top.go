@@ -149,16 +149,20 @@ func digestsReach(s *model.Snapshot, end time.Time) bool {
 	})
 }
 
-func rankRecording(ctx context.Context, r *record.Reader, o *topOptions) (*top.Ranking, error) {
+func rankRecording(ctx context.Context, path string, r *record.Reader, o *topOptions) (*top.Ranking, error) {
 	first, last := r.Span()
-	period, turn, err := o.times(last)
+	period, turn, err := o.times(endOf(r, &o.since, &o.until, &o.compare))
 	if err != nil {
 		return nil, err
 	}
-	before, after, damage := top.NewSnapshots(true), top.NewSnapshots(true), r.Damage
+	before, after := top.NewSnapshots(true), top.NewSnapshots(true)
 	after.Since(turn)
-	until := cmp.Or(period.To, last).Add(time.Millisecond)
-	for s := range r.Between(cmp.Or(period.From, first), until, func(err error) { damage = err }) {
+	if !period.To.IsZero() {
+		period.To = period.To.Add(time.Millisecond)
+	}
+	readAny, skipped := false, error(nil)
+	for s := range r.Between(period.From, period.To, func(err error) { skipped = err }) {
+		readAny = true
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
@@ -168,8 +172,11 @@ func rankRecording(ctx context.Context, r *record.Reader, o *topOptions) (*top.R
 			after.Add(s)
 		}
 	}
+	if !readAny && skipped != nil {
+		return nil, usage("%s: %w", path, skipped)
+	}
 	result, err := o.result(before.Ranking(), after.Ranking(), top.Period{From: first, To: last})
-	if err == nil && damage != nil {
+	if damage := cmp.Or(skipped, r.Damage); err == nil && damage != nil {
 		result.Notes = append(result.Notes, model.Printable(damage.Error(), 300))
 	}
 	return result, err

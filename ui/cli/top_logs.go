@@ -39,7 +39,7 @@ func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions)
 	if len(sources) == 1 && rereadable {
 		if r, err := record.Open(sources[0].Name); err == nil {
 			defer r.Close()
-			return rankRecording(ctx, r, o)
+			return rankRecording(ctx, sources[0].Name, r, o)
 		} else if strings.HasSuffix(sources[0].Name, ".gtr") {
 			return nil, usage("%w", err)
 		}
@@ -257,6 +257,9 @@ func (l *slowLogs) count(node string, e *slowlog.Entry) {
 }
 
 func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowlog.Entry)) error {
+	if info, err := os.Stat(s.Name); err == nil && info.Mode()&os.ModeDevice != 0 {
+		return errors.New("it is a device, not a log") // NULs are skipped, so /dev/zero would never end.
+	}
 	file, err := s.Open()
 	if err != nil {
 		return err

@@ -51,3 +51,31 @@ func TestARecordingWithOneOldReadingOfDigestsIsSampled(t *testing.T) {
 		t.Errorf("got %+v, want one sampled statement from %v on", r, at(60))
 	}
 }
+
+func TestCountingGoesOnAfterTheClockWasSetBack(t *testing.T) {
+	for _, by := range []time.Duration{20 * time.Second, 3 * time.Hour} {
+		for _, counted := range []bool{true, false} {
+			sum := NewSnapshots(true)
+			for second := range 100 {
+				s := recorded(second, second-second%5)
+				sample := s.Nodes[0].Sample
+				modeltest.AddThreads(s.Nodes[0], model.Process{ID: 7, User: "shop", Command: "Query", Query: "SELECT 1"})
+				if second >= 52 {
+					s.At, sample.At = s.At.Add(-by), sample.At.Add(-by)
+				}
+				if second >= 55 { // Until then, the reading of before the step is the newest.
+					sample.Slow.Digests.At = sample.Slow.Digests.At.Add(-by)
+				}
+				if !counted {
+					sample.Slow.Digests = nil
+				}
+				sum.Add(s)
+			}
+			// Only the one interval with the step is lost, since its length is unknown.
+			got := sum.Ranking().Statements[0]
+			if (counted && got.Calls.V != 900) || (!counted && got.Seconds != 98) {
+				t.Errorf("set back by %v, counted %t: %+v", by, counted, got.Figures)
+			}
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package record
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/goccy/go-json"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+var errNoSnapshot = errors.New("has a line that is not a snapshot")
+
+// partDecoder turns the lines of one part into whole snapshots. Its errors complete a sentence about the part.
+type partDecoder struct {
+	nodes   map[string]*carried // by ID
+	threads int                 // in all of them
+}
+
+// carried is what the next line may leave out of a node's sample.
+type carried struct {
+	slow    *model.Slow
+	threads threadIndex
+}
+
+func (d *partDecoder) decode(row []byte) (*model.Snapshot, error) {
+	if err := checkLine(row); err != nil {
+		return nil, err
+	}
+	l := line{Snapshot: &model.Snapshot{}}
+	if json.Unmarshal(row, &l) != nil || slices.Contains(l.Nodes, nil) {
+		return nil, errNoSnapshot
+	}
+	if l.Version != model.SnapshotVersion {
+		return nil, fmt.Errorf("has snapshots of version %d, and this galeratop reads version %d",
+			l.Version, model.SnapshotVersion)
+	}
+	l.Events = l.New
+	inLine := 0
+	for _, n := range l.Nodes {
+		inLine += d.restore(n, l.Same[n.ID])
+		if max(len(l.Nodes), len(d.nodes)) > maxNodes {
+			return nil, &limitError{maxNodes, "nodes"}
+		}
+		if max(inLine, d.threads) > maxRows {
+			return nil, &limitError{maxRows, "threads in a snapshot"}
+		}
+	}
+	return l.Snapshot, nil
+}
+
+// restore gives a node what it has in common with the earlier lines, and returns the number of its threads.
+func (d *partDecoder) restore(n *model.Node, same *threadDelta) int {
+	if n.Sample == nil {
+		return 0
+	}
+	before := d.nodes[n.ID]
+	if before == nil {
+		before = &carried{}
+		d.nodes[n.ID] = before
+	}
+	restoreCuts(n.Sample)
+	restoreUnchanged(&n.Sample.Slow, before.slow)
+	list := before.threads.decode(n.Sample.Processes.Rows, same)
+	d.threads += len(list) - len(before.threads.list)
+	n.Sample.Processes.Rows, *before = list, carried{&n.Sample.Slow, indexThreads(list)}
+	return len(list)
+}

@@ -1,0 +1,66 @@
+package record
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/goccy/go-json/jsontext"
+)
+
+// A few kilobytes can inflate to gigabytes, and each "{}" in them to a struct. So these limits, which are far above
+// what a cluster gives, are checked before the memory is taken.
+const (
+	maxPartBytes = 256 << 20 // uncompressed
+	maxLineBytes = 64 << 20
+	maxNodes     = 1000      // in a part
+	maxTopList   = 20_000    // findings, events and the other lists of a snapshot itself
+	maxRows      = 500_000   // the entries of all lists in a line, and likewise the threads that it stands for
+	maxTokens    = 4_000_000 // names and values in a line
+	// maxOversized is the number of parts past a limit after which reading ends, because each takes time.
+	maxOversized = 10
+)
+
+// limitError says that a recording has more of something than it may.
+type limitError struct {
+	limit int
+	of    string
+}
+
+func (e *limitError) Error() string { return fmt.Sprintf("exceeds the limit of %d %s", e.limit, e.of) }
+
+var (
+	errLargePart = &limitError{maxPartBytes >> 20, "MiB"}
+	errLongLine  = &limitError{maxLineBytes >> 20, "MiB in a line"}
+)
+
+// checkLine refuses a line whose decoding would take too much memory.
+func checkLine(row []byte) error {
+	if len(row) > maxLineBytes {
+		return errLongLine
+	}
+	if bytes.Count(row, []byte(",")) < maxTopList {
+		return nil
+	}
+	in := jsontext.NewDecoder(bytes.NewBuffer(row), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	rows := 0
+	for range maxTokens {
+		if _, err := in.ReadToken(); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return errNoSnapshot
+		}
+		within, length := in.StackIndex(in.StackDepth())
+		if within != '[' || length == 0 {
+			continue
+		}
+		if in.StackDepth() == 2 && length > maxTopList {
+			return &limitError{maxTopList, "entries in a list of a snapshot"}
+		}
+		if rows++; rows > maxRows {
+			return &limitError{maxRows, "rows in a snapshot"}
+		}
+	}
+	return &limitError{maxTokens, "names and values in a snapshot"}
+}
