@@ -32,8 +32,14 @@ type Entry struct {
 // ErrNoLog is the error for a text without anything of a slow log.
 var ErrNoLog = errors.New("it is not a slow query log: no line begins with # Query_time")
 
-// textLimit is where a statement is cut, in bytes.
-const textLimit = 1 << 20
+const (
+	textLimit   = 1 << 20 // bytes at which a statement is cut
+	schemaLimit = 256     // likewise; servers allow 64 characters
+	lineLimit   = 2 << 30 // twice the largest max_allowed_packet, because slow_log.CSV has escapes
+)
+
+// ErrLongLine ends the reading of a text whose line may never end.
+var ErrLongLine = errors.New("a line exceeds the limit of 2 GiB")
 
 var field = regexp.MustCompile(`^# [A-Z]\w+: `)
 
@@ -73,13 +79,13 @@ func Read(r io.Reader, zone *time.Location, version string, each func(*Entry)) e
 		line = bytes.TrimLeft(line, "\x00") // left by logrotate's copytruncate
 		empty = empty && len(line) == 0
 		p := all.feed(trimEnd(line))
-		for errors.Is(err, bufio.ErrBufferFull) {
-			if len(line) == 0 {
-				err = nil
-				break
-			}
+		switch {
+		case !errors.Is(err, bufio.ErrBufferFull):
+		case len(line) == 0:
+			err = nil
+		default:
 			p.entry.Cut = true
-			_, err = lines.ReadSlice(end)
+			err = skipLine(lines, end)
 		}
 	}
 	known := false
@@ -98,6 +104,15 @@ func Read(r io.Reader, zone *time.Location, version string, each func(*Entry)) e
 	return nil
 }
 
+func skipLine(lines *bufio.Reader, end byte) error {
+	for range lineLimit/textLimit - 1 {
+		if _, err := lines.ReadSlice(end); !errors.Is(err, bufio.ErrBufferFull) {
+			return err
+		}
+	}
+	return ErrLongLine
+}
+
 func trimEnd(line []byte) []byte { return bytes.TrimRight(bytes.TrimRight(line, "\n"), "\r") }
 
 // streams keeps apart the logs of containers, whose lines may alternate.
@@ -109,13 +124,19 @@ type streams struct {
 
 // feed passes a line to its parser, and returns that.
 func (s *streams) feed(line []byte) *parser {
-	const most = 64
 	p := s.parsers[0]
 	s.bare = s.bare || (!p.known && begins(line, "# Query_time: "))
-	if s.bare {
-		p.feed(line)
-		return p
+	if !s.bare {
+		return s.feedWrapped(line)
 	}
+	p.feed(line)
+	return p
+}
+
+// feedWrapped is a function of its own because its loop moves p to the heap, which bare lines need not pay for.
+func (s *streams) feedWrapped(line []byte) *parser {
+	const most = 64
+	p := s.parsers[0]
 	text, container := errorlog.Unwrap(string(line))
 	if i := slices.IndexFunc(s.parsers, func(p *parser) bool { return p.entry.Container == container }); i >= 0 {
 		p = s.parsers[i]
@@ -324,6 +345,9 @@ func (p *parser) flush() {
 		e.Start = secondBefore(p.clock, e.Took)
 	case p.stamped && p.stampsEnd:
 		e.Start = secondBefore(e.Start, e.Took)
+	}
+	if len(e.Schema) > schemaLimit {
+		e.Schema = strings.Clone(e.Schema[:schemaLimit])
 	}
 	e.Text = bytes.TrimRight(bytes.TrimSpace(e.Text), ";")
 	if p.timed && len(e.Text) > 0 {

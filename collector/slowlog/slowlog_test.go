@@ -177,3 +177,26 @@ func FuzzRead(f *testing.F) {
 		})
 	})
 }
+
+// endless is a line without an end.
+type endless struct{}
+
+func (endless) Read(into []byte) (int, error) { return copy(into, filler), nil }
+
+var filler = strings.Repeat("x", 64<<10)
+
+func TestAnEndlessLineIsRefusedAndTheEntriesBeforeItCount(t *testing.T) {
+	count := 0
+	err := Read(io.MultiReader(strings.NewReader(sample), endless{}), time.UTC, "", func(*Entry) { count++ })
+	if !errors.Is(err, ErrLongLine) || count != 3 {
+		t.Errorf("%d entries, %v", count, err)
+	}
+}
+
+func TestAHugeSchemaIsCut(t *testing.T) {
+	log, length := "# Query_time: 1\nuse "+filler+";\nselect 1;\n", 0
+	err := Read(strings.NewReader(log), time.UTC, "", func(e *Entry) { length = len(e.Schema) })
+	if err != nil || length != schemaLimit {
+		t.Errorf("%d bytes, %v", length, err)
+	}
+}
