@@ -53,6 +53,7 @@ type parser struct {
 	clock   time.Time // of the last Time line, which older servers write once a second
 	exact   bool      // that line belongs to this entry, and has a zone
 	known   bool      // the text is a slow log
+	begun   bool      // and has had an entry, not only a banner
 
 	stampsEnd bool   // SET timestamp is the end of a statement
 	open      string // the quote that the entry's text leaves open
@@ -125,7 +126,7 @@ type streams struct {
 // feed passes a line to its parser, and returns that.
 func (s *streams) feed(line []byte) *parser {
 	p := s.parsers[0]
-	s.bare = s.bare || (!p.known && begins(line, "# Query_time: "))
+	s.bare = s.bare || (!p.begun && begins(line, "# Query_time: "))
 	if !s.bare {
 		return s.feedWrapped(line)
 	}
@@ -268,7 +269,7 @@ func (p *parser) readField(name, value []byte) {
 	const longest = 1e8 // seconds; when the clock is set back, servers log a negative time as unsigned
 	switch e := &p.entry; string(name) {
 	case "Query_time":
-		p.timed, p.known = true, true
+		p.timed, p.known, p.begun = true, true, true
 		if seconds, _ := strconv.ParseFloat(string(value), 64); seconds > 0 && seconds < longest {
 			e.Took = time.Duration(math.Round(seconds * 1e9))
 		}

@@ -200,3 +200,13 @@ func TestAHugeSchemaIsCut(t *testing.T) {
 		t.Errorf("%d bytes, %v", length, err)
 	}
 }
+
+func TestABareLogIsNotUnwrappedBecauseOfItsBanner(t *testing.T) {
+	const statement = "select a\nb | c"
+	log := "mariadbd, Version: 10.11.19-MariaDB. started with:\n# Query_time: 1\n" + statement + ";\n"
+	var got string
+	err := Read(strings.NewReader(log), time.UTC, "", func(e *Entry) { got = string(e.Text) })
+	if err != nil || got != statement {
+		t.Errorf("%q, %v", got, err)
+	}
+}

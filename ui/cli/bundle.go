@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -87,6 +88,7 @@ func runBundle(
 		return err
 	}
 	defer end()
+	defer runtime.KeepAlive(roomForGarbage())
 	path := cmp.Or(o.output, bundle.Name(cmp.Or(s.Cluster, "cluster"), time.Now()))
 	made, err := bundle.Write(ctx, path, s)
 	if errors.Is(err, bundle.ErrEmpty) && len(skipped) > 0 {

@@ -10,6 +10,7 @@ import (
 	"math"
 	"os"
 	"path"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -27,7 +28,13 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
+// roomForGarbage makes collections rarer for as long as its result is kept alive. Reading a file makes much garbage on
+// a small heap, which took half of the time. The bytes are never touched, and unlike a higher GOGC, they do not
+// multiply a heap that is large already.
+func roomForGarbage() []byte { return make([]byte, 40<<20) }
+
 func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions) (*top.Ranking, error) {
+	defer runtime.KeepAlive(roomForGarbage())
 	sources, err := timeline.Files(paths, std.in)
 	if err != nil {
 		return nil, usage("%w", err)
