@@ -7,6 +7,9 @@ import (
 	"io"
 
 	"github.com/goccy/go-json/jsontext"
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/galeratop/galeratop/internal/bounded"
 )
 
 // A few kilobytes can inflate to gigabytes, and each "{}" in them to a struct. So these limits, which are far above
@@ -17,7 +20,7 @@ const (
 	maxNodes     = 1000      // in a part
 	maxTopList   = 20_000    // findings, events and the other lists of a snapshot itself
 	maxRows      = 500_000   // the entries of all lists in a line, and likewise the threads that it stands for
-	maxTokens    = 4_000_000 // names and values in a line
+	maxTokens    = 2_000_000 // names and values in a line
 	// maxOversized is the number of parts past a limit after which reading ends, because each takes time.
 	maxOversized = 10
 )
@@ -34,6 +37,29 @@ var (
 	errLargePart = &limitError{maxPartBytes >> 20, "MiB"}
 	errLongLine  = &limitError{maxLineBytes >> 20, "MiB in a line"}
 )
+
+// bufferFor measures a frame that does not state its size, and returns room for its text. A buffer that grew with the
+// text would take several times as much.
+func bufferFor(packed []byte) ([]byte, error) {
+	var h zstd.Header
+	if err := h.Decode(packed); err != nil || h.HasFCS {
+		return nil, err
+	}
+	unzip, err := newDecoder()
+	if err != nil {
+		return nil, err
+	}
+	defer unzip.Close()
+	if err := unzip.Reset(bytes.NewReader(packed)); err != nil {
+		return nil, err
+	}
+	size, err := io.Copy(io.Discard, bounded.Reader(unzip, maxPartBytes))
+	if err != nil {
+		return nil, err
+	}
+	const spare = 256 << 10 // The decoder wants room for a whole block.
+	return make([]byte, 0, size+spare), nil
+}
 
 // checkLine refuses a line whose decoding would take too much memory.
 func checkLine(row []byte) error {

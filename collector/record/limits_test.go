@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 )
 
@@ -89,6 +91,25 @@ func TestALineOfAnotherShapeIsNoSnapshot(t *testing.T) {
 
 func TestALongLineOfTextIsRefused(t *testing.T) {
 	if _, err := Open(fileWith(t, strings.Repeat("x", maxLineBytes+1))); !errors.Is(err, errLongLine) {
+		t.Error(err)
+	}
+}
+
+func TestAFrameWithoutASizeIsMeasuredFirst(t *testing.T) {
+	var packed bytes.Buffer
+	zip, err := zstd.NewWriter(&packed, zstd.WithEncoderLevel(zstd.SpeedFastest))
+	if err != nil {
+		t.Fatal(err)
+	}
+	zeros := make([]byte, 1<<20)
+	for range maxPartBytes/len(zeros) + 1 {
+		_, _ = zip.Write(zeros) // Close reports it.
+	}
+	if err := zip.Close(); err != nil {
+		t.Fatal(err)
+	}
+	_, err = bufferFor(packed.Bytes())
+	if _, is := errors.AsType[*bounded.TooLargeError](err); !is {
 		t.Error(err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -214,9 +215,13 @@ func (r *Reader) text(p *partRef) ([]byte, error) {
 	if p.plain {
 		return packed, nil
 	}
-	text, err := r.unzip.DecodeAll(packed, nil)
+	text, err := bufferFor(packed)
+	if err == nil {
+		text, err = r.unzip.DecodeAll(packed, text)
+	}
+	_, tooLarge := errors.AsType[*bounded.TooLargeError](err)
 	switch {
-	case errors.Is(err, zstd.ErrDecoderSizeExceeded):
+	case tooLarge, errors.Is(err, zstd.ErrDecoderSizeExceeded):
 		return nil, p.fault(errLargePart)
 	case err != nil:
 		return nil, p.fault(errDamaged)

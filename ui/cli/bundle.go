@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -78,6 +77,7 @@ func runBundle(
 	var end func()
 	var skipped []error
 	if o.recording != "" {
+		defer collectRarely()()
 		end, err = bundleFromRecording(&o, &s, func(err error) {
 			skipped = append(skipped, fmt.Errorf("%s: %w", o.recording, err))
 		})
@@ -88,7 +88,6 @@ func runBundle(
 		return err
 	}
 	defer end()
-	defer runtime.KeepAlive(roomForGarbage())
 	path := cmp.Or(o.output, bundle.Name(cmp.Or(s.Cluster, "cluster"), time.Now()))
 	made, err := bundle.Write(ctx, path, s)
 	if errors.Is(err, bundle.ErrEmpty) && len(skipped) > 0 {

@@ -10,7 +10,7 @@ import (
 	"math"
 	"os"
 	"path"
-	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -28,13 +28,22 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
-// roomForGarbage makes collections rarer for as long as its result is kept alive. Reading a file makes much garbage on
-// a small heap, which took half of the time. The bytes are never touched, and unlike a higher GOGC, they do not
-// multiply a heap that is large already.
-func roomForGarbage() []byte { return make([]byte, 40<<20) }
+// collectRarely lets a small heap grow further between two collections, which otherwise take half of the time of
+// reading a file. The soft limit keeps a large heap from being multiplied too.
+func collectRarely() (restore func()) {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return func() {}
+	}
+	percent := debug.SetGCPercent(400)
+	debug.SetMemoryLimit(96 << 20)
+	return func() {
+		debug.SetGCPercent(percent)
+		debug.SetMemoryLimit(math.MaxInt64)
+	}
+}
 
 func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions) (*top.Ranking, error) {
-	defer runtime.KeepAlive(roomForGarbage())
+	defer collectRarely()()
 	sources, err := timeline.Files(paths, std.in)
 	if err != nil {
 		return nil, usage("%w", err)
