@@ -32,8 +32,14 @@ type Entry struct {
 // ErrNoLog is the error for a text without anything of a slow log.
 var ErrNoLog = errors.New("it is not a slow query log: no line begins with # Query_time")
 
-// textLimit is where a statement is cut, in bytes.
-const textLimit = 1 << 20
+const (
+	textLimit   = 1 << 20 // bytes at which a statement is cut
+	schemaLimit = 256     // likewise; servers allow 64 characters
+	lineLimit   = 2 << 30 // twice the largest max_allowed_packet, because slow_log.CSV has escapes
+)
+
+// ErrLongLine ends the reading of a text whose line may never end.
+var ErrLongLine = errors.New("a line exceeds the limit of 2 GiB")
 
 var field = regexp.MustCompile(`^# [A-Z]\w+: `)
 
@@ -47,6 +53,7 @@ type parser struct {
 	clock   time.Time // of the last Time line, which older servers write once a second
 	exact   bool      // that line belongs to this entry, and has a zone
 	known   bool      // the text is a slow log
+	begun   bool      // and has had an entry, not only a banner
 
 	stampsEnd bool   // SET timestamp is the end of a statement
 	open      string // the quote that the entry's text leaves open
@@ -73,13 +80,13 @@ func Read(r io.Reader, zone *time.Location, version string, each func(*Entry)) e
 		line = bytes.TrimLeft(line, "\x00") // left by logrotate's copytruncate
 		empty = empty && len(line) == 0
 		p := all.feed(trimEnd(line))
-		for errors.Is(err, bufio.ErrBufferFull) {
-			if len(line) == 0 {
-				err = nil
-				break
-			}
+		switch {
+		case !errors.Is(err, bufio.ErrBufferFull):
+		case len(line) == 0:
+			err = nil
+		default:
 			p.entry.Cut = true
-			_, err = lines.ReadSlice(end)
+			err = skipLine(lines, end)
 		}
 	}
 	known := false
@@ -98,6 +105,15 @@ func Read(r io.Reader, zone *time.Location, version string, each func(*Entry)) e
 	return nil
 }
 
+func skipLine(lines *bufio.Reader, end byte) error {
+	for range lineLimit/textLimit - 1 {
+		if _, err := lines.ReadSlice(end); !errors.Is(err, bufio.ErrBufferFull) {
+			return err
+		}
+	}
+	return ErrLongLine
+}
+
 func trimEnd(line []byte) []byte { return bytes.TrimRight(bytes.TrimRight(line, "\n"), "\r") }
 
 // streams keeps apart the logs of containers, whose lines may alternate.
@@ -109,13 +125,19 @@ type streams struct {
 
 // feed passes a line to its parser, and returns that.
 func (s *streams) feed(line []byte) *parser {
+	p := s.parsers[0]
+	s.bare = s.bare || (!p.begun && begins(line, "# Query_time: "))
+	if !s.bare {
+		return s.feedWrapped(line)
+	}
+	p.feed(line)
+	return p
+}
+
+// feedWrapped is a function of its own because its loop moves p to the heap, which bare lines need not pay for.
+func (s *streams) feedWrapped(line []byte) *parser {
 	const most = 64
 	p := s.parsers[0]
-	s.bare = s.bare || (!p.known && begins(line, "# Query_time: "))
-	if s.bare {
-		p.feed(line)
-		return p
-	}
 	text, container := errorlog.Unwrap(string(line))
 	if i := slices.IndexFunc(s.parsers, func(p *parser) bool { return p.entry.Container == container }); i >= 0 {
 		p = s.parsers[i]
@@ -247,7 +269,7 @@ func (p *parser) readField(name, value []byte) {
 	const longest = 1e8 // seconds; when the clock is set back, servers log a negative time as unsigned
 	switch e := &p.entry; string(name) {
 	case "Query_time":
-		p.timed, p.known = true, true
+		p.timed, p.known, p.begun = true, true, true
 		if seconds, _ := strconv.ParseFloat(string(value), 64); seconds > 0 && seconds < longest {
 			e.Took = time.Duration(math.Round(seconds * 1e9))
 		}
@@ -324,6 +346,9 @@ func (p *parser) flush() {
 		e.Start = secondBefore(p.clock, e.Took)
 	case p.stamped && p.stampsEnd:
 		e.Start = secondBefore(e.Start, e.Took)
+	}
+	if len(e.Schema) > schemaLimit {
+		e.Schema = strings.Clone(e.Schema[:schemaLimit])
 	}
 	e.Text = bytes.TrimRight(bytes.TrimSpace(e.Text), ";")
 	if p.timed && len(e.Text) > 0 {

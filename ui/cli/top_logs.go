@@ -10,6 +10,7 @@ import (
 	"math"
 	"os"
 	"path"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -27,7 +28,22 @@ import (
 	"github.com/galeratop/galeratop/ui/config"
 )
 
+// collectRarely lets a small heap grow further between two collections, which otherwise take half of the time of
+// reading a file. The soft limit keeps a large heap from being multiplied too.
+func collectRarely() (restore func()) {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return func() {}
+	}
+	percent := debug.SetGCPercent(400)
+	debug.SetMemoryLimit(96 << 20)
+	return func() {
+		debug.SetGCPercent(percent)
+		debug.SetMemoryLimit(math.MaxInt64)
+	}
+}
+
 func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions) (*top.Ranking, error) {
+	defer collectRarely()()
 	sources, err := timeline.Files(paths, std.in)
 	if err != nil {
 		return nil, usage("%w", err)
@@ -39,7 +55,7 @@ func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions)
 	if len(sources) == 1 && rereadable {
 		if r, err := record.Open(sources[0].Name); err == nil {
 			defer r.Close()
-			return rankRecording(ctx, r, o)
+			return rankRecording(ctx, sources[0].Name, r, o)
 		} else if strings.HasSuffix(sources[0].Name, ".gtr") {
 			return nil, usage("%w", err)
 		}
@@ -257,6 +273,9 @@ func (l *slowLogs) count(node string, e *slowlog.Entry) {
 }
 
 func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowlog.Entry)) error {
+	if info, err := os.Stat(s.Name); err == nil && info.Mode()&os.ModeDevice != 0 {
+		return errors.New("it is a device, not a log") // NULs are skipped, so /dev/zero would never end.
+	}
 	file, err := s.Open()
 	if err != nil {
 		return err
