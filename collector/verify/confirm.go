@@ -18,13 +18,20 @@ const (
 	maxDeferredSuspects = 10_000
 )
 
+// maxUnconfirmed is how long suspects wait while their own table is read. Its checkpoint waits with them.
+const maxUnconfirmed = time.Minute
+
 // confirmsBefore reports whether the doubtful tables should be confirmed before the next one is read.
 func (r *run) confirmsBefore(next *table) bool {
 	suspects := 0
 	for _, w := range r.doubtful {
 		suspects += len(w.suspects)
 	}
-	return suspects > 0 && (next.rows > smallTable || suspects >= maxDeferredSuspects || time.Since(r.doubtful[0].read) > maxDeferral)
+	if suspects == 0 {
+		return false
+	}
+	putOff := time.Since(r.doubtful[0].read).Seconds() + float64(next.rows)/max(r.progress.Rate, 1)
+	return suspects >= maxDeferredSuspects || putOff > maxDeferral.Seconds()
 }
 
 // confirm concludes all doubtful tables. An error means that no other can be compared.
@@ -63,9 +70,6 @@ func (r *run) settleSuspects(ctx context.Context, tables ...*tableRun) {
 		}
 		w.recordDifferences(ctx, w.confirmed)
 		w.suspects, w.confirmed = nil, nil
-		if w.err == nil && w.result.Differing >= maxDiffering {
-			w.err = errTooManyDifferences
-		}
 	}
 }
 

@@ -12,7 +12,8 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
-// maxExamples is how many differing rows per table are shown in detail.
+// maxExamples is how many differing rows per table are shown in detail. A further one is shown if it divides the servers
+// in a new way, since the examples decide which servers are named as wrong.
 const maxExamples = 10
 
 func (w *tableRun) recordDifferences(ctx context.Context, suspects []*suspect) {
@@ -26,7 +27,11 @@ func (w *tableRun) recordDifferences(ctx context.Context, suspects []*suspect) {
 			w.result.Differing++
 		}
 		w.progress.Found++
-		if len(w.result.Examples) < maxExamples {
+		division := sides(w.t.servers, s.last)
+		shown := slices.ContainsFunc(w.result.Examples, func(r Row) bool {
+			return slices.EqualFunc(r.Sides, division, func(a, b Side) bool { return slices.Equal(a.Servers, b.Servers) })
+		})
+		if len(w.result.Examples) < maxExamples || !shown {
 			w.result.Examples = append(w.result.Examples, w.example(ctx, s))
 		}
 	}

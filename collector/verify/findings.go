@@ -67,6 +67,9 @@ func (r *Result) Findings() []model.Finding {
 			f.Title = humanize.Count(t.Differing, "row") + " of " + t.Name + " " +
 				humanize.Agree(t.Differing, "differs", "differ")
 		}
+		if t.More {
+			f.Title = "At least " + f.Title
+		}
 		out = append(out, f)
 	}
 	for i := range out {

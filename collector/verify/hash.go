@@ -40,16 +40,25 @@ func (t *table) serialised(columns []string) string {
 	return "CONCAT(" + strings.Join(cells, ",',',") + ")"
 }
 
-// sums checksums a span on all servers concurrently. Row hashes are added, not XORed: in a table without a key,
-// duplicate rows would cancel out. CRC32 only turns a hash into a number, which CONV does for half as much again as the
-// whole statement costs.
+// summed returns the select list for a sum. Row hashes are added, not XORed: in a table without a key, duplicate rows
+// would cancel out. CRC32 only turns a hash into a number, which CONV does for half as much again as the whole
+// statement costs.
+func (t *table) summed() string {
+	return "COUNT(*), IFNULL(SUM(IFNULL(CRC32(" + t.hash() + ")," + poison + ")),0)"
+}
+
+func sumOf(row db.Row) sum { return sum{row.Num(0).V, row.Text(1, 80)} }
+
+func (s sum) poisoned() bool { return len(s.hash) >= len(poison) }
+
+// sums checksums a span on all servers concurrently.
 func (r *run) sums(ctx context.Context, t *table, s span) ([]sum, error) {
 	out := make([]sum, len(t.servers))
-	sql := "SELECT COUNT(*), IFNULL(SUM(IFNULL(CRC32(" + t.hash() + ")," + poison + ")),0)" + t.from()
+	sql := "SELECT " + t.summed() + t.from()
 	begin := time.Now()
 	err := r.each(ctx, t.servers, func(ctx context.Context, i int, server *server) error {
-		err := r.query(ctx, server, sql+t.within(i, s), 2, func(row db.Row) { out[i] = sum{row.Num(0).V, row.Text(1, 80)} })
-		if err == nil && len(out[i].hash) >= len(poison) {
+		err := r.query(ctx, server, sql+t.within(i, s), 2, func(row db.Row) { out[i] = sumOf(row) })
+		if err == nil && out[i].poisoned() {
 			return errUnreadable
 		}
 		return err

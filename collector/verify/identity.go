@@ -1,7 +1,6 @@
 package verify
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -39,26 +38,6 @@ func (t *table) identifies(x *index) bool {
 
 // splitByIdentity reports whether the index that splits the table also tells its rows apart.
 func (t *table) splitByIdentity() bool { return t.key != nil && t.key.unique }
-
-// bucket is the rows whose identity, hashed, leaves a rest when divided. The zero value is all rows. Buckets narrow down a
-// difference where no index can; each takes a scan.
-type bucket struct{ divisor, rest int64 }
-
-// maxBuckets ends the narrowing down if the hashes are not spread evenly.
-const maxBuckets = 1024
-
-// buckets splits a span in two by the identity of its rows.
-func (s span) buckets() []span {
-	divisor := max(s.bucket.divisor, 1)
-	low, high := s, s
-	low.bucket, high.bucket = bucket{2 * divisor, s.bucket.rest}, bucket{2 * divisor, s.bucket.rest + divisor}
-	return []span{low, high}
-}
-
-// inBucket returns the condition for a bucket. CRC32 only spreads the rows: it compares nothing.
-func (t *table) inBucket(b bucket) string {
-	return fmt.Sprintf("MOD(IFNULL(CRC32(%s),0),%d)=%d", t.serialised(t.identity), b.divisor, b.rest)
-}
 
 // maxKeyChars is the longest TEXT or BLOB by which a row is looked up.
 const maxKeyChars = 2000

@@ -53,6 +53,9 @@ var awkwardTables = map[string]awkward{
 	"ignored":     {"(a INT NOT NULL, v INT, UNIQUE (v), KEY (a) /*M!100600 IGNORED */)", numbers, 50, seventh, 0, ""},
 	"partitioned": {"(a INT PRIMARY KEY, v INT) PARTITION BY HASH (a) PARTITIONS 3", numbers, 5000, seventh, 1, "-1"},
 	"gaps":        {"(a BIGINT PRIMARY KEY, v INT)", "seq * 3 + (seq DIV 4000) * 1e9, seq", 9000, "v = -1 WHERE v % 1000 = 0", 9, "-1"},
+	"spread":      {"(a CHAR(40) PRIMARY KEY, v INT)", words, 30_000, "v = -1 WHERE v % 100 = 0", 300, "-1"},
+	"at_limit":    {"(a INT PRIMARY KEY, v INT)", numbers, 5000, "v = -1 WHERE v % 5 = 0", maxDiffering, "-1"},
+	"huge_keys":   {"(a TEXT, v INT, PRIMARY KEY (a(32)))", "REPEAT(MD5(seq), 70), seq", 1500, seventh, 0, ""},
 
 	"empty":     {"(a INT PRIMARY KEY, v VARCHAR(9))", "seq, ''", 3, "v = NULL WHERE a = 2", 1, "NULL"},
 	"space":     {"(a INT PRIMARY KEY, v VARCHAR(9) NOT NULL)", "seq, 'x'", 3, "v = 'x ' WHERE a = 2", 1, "'x '"},

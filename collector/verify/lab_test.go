@@ -94,6 +94,34 @@ func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
 	}
 }
 
+func TestTheSearchEndsAtItsLimitAndNamesEveryServerFoundWrong(t *testing.T) {
+	c := cluster.Start(t, 3)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	plant := func(sql string) []string {
+		return []string{
+			"SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM data.mixed", "SET SESSION wsrep_on = OFF", sql,
+			"SET SESSION wsrep_on = ON",
+		}
+	}
+	err := errors.Join(
+		c.Node(1).Exec(ctx, schema[0], "USE data", schema[1], schema[2]),
+		c.Node(2).Exec(ctx, plant("DELETE FROM data.mixed WHERE id = 501")...),
+		c.Node(3).Exec(ctx, plant("UPDATE data.mixed SET w = -1 WHERE id % 2 = 0")...),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := compared(ctx, t, c.Addresses(), true)
+	table := r.Tables[slices.IndexFunc(r.Tables, func(t Table) bool { return t.Name == "data.mixed" })]
+	if table.Differing != maxDiffering || !table.More || len(table.Missing) != 1 {
+		t.Errorf("%+v", table)
+	}
+	if !slices.Equal(r.Outliers, []string{"db2", "db3"}) {
+		t.Errorf("the odd ones out are %v", r.Outliers)
+	}
+}
+
 func nameOf(r *Result, address string) string {
 	i := slices.IndexFunc(r.Servers, func(s Server) bool { return s.ID == address || s.Name == address })
 	if i < 0 {

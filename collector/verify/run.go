@@ -52,9 +52,9 @@ var ErrNoTables = errors.New("no table matches, or the account may read none")
 // remain.
 //
 // Each key range is hashed on all servers at about the same time. A mismatch may be a write in flight, so the range is
-// reread, bisected, and finally listed row by row. A row only counts as different if it stays unchanged while every
-// server catches up with the others (watch.go). Whatever could not be compared is listed with the reason and never
-// counts as equal.
+// reread in buckets, and those that still differ are listed row by row. A row only counts as different if it stays
+// unchanged while every server catches up with the others (watch.go). Whatever could not be compared is listed with the
+// reason and never counts as equal.
 func Run(ctx context.Context, o Options) (*Result, error) {
 	r := &run{Options: o, first: o.Latest(), began: time.Now()}
 	r.result = &Result{Version: Version, Began: r.began, Filtered: len(o.Tables) > 0, Schema: []Difference{}, Tables: []Table{}}

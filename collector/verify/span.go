@@ -18,7 +18,7 @@ func (k key) id() string { return strings.Join(k, "\x00") }
 // span is the key range (after, upTo], or a part of it; nil means unbounded.
 type span struct {
 	after, upTo key
-	bucket      bucket
+	buckets     buckets
 }
 
 // from returns the FROM clause, forcing the chosen index.
@@ -42,8 +42,8 @@ func (t *table) within(i int, s span) string {
 		}
 		conditions = append(conditions, last)
 	}
-	if s.bucket.divisor > 0 {
-		conditions = append(conditions, t.inBucket(s.bucket))
+	if b := s.buckets; b.of > 0 {
+		conditions = append(conditions, t.bucket(b.of)+" IN ("+strings.Join(b.numbers, ",")+")")
 	}
 	return " WHERE " + strings.Join(conditions, " AND ")
 }

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -28,12 +29,8 @@ type tableRun struct {
 }
 
 const (
-	// maxListedRows is the range size at which bisecting stops and rows are listed.
+	// maxListedRows is the size of a range that is not narrowed down any further.
 	maxListedRows = 1000
-	// maxBucketRows is the same where each halving takes a scan.
-	maxBucketRows = 10 * maxListedRows
-	// maxSuspects triggers a recheck before the end of the table.
-	maxSuspects = 200
 	// maxDiffering ends the search: such a table has to be copied as a whole.
 	maxDiffering = 1000
 	// maxKeylessRows limits tables without an index to split them by.
@@ -84,7 +81,7 @@ func (w *tableRun) compare(ctx context.Context, after key) error {
 		}
 		at.after = end
 		w.checkpoint(end, false)
-		if len(w.suspects) >= maxSuspects {
+		if len(w.suspects) > 0 && time.Since(w.suspects[0].since) > maxUnconfirmed {
 			if w.settleSuspects(ctx, w); w.err != nil {
 				return w.err
 			}
@@ -108,10 +105,11 @@ func (w *tableRun) compareWhole(ctx context.Context) error {
 	return nil
 }
 
-// rangeAttempts is how often a differing range is read: most mismatches are writes in flight.
+// rangeAttempts is how often a differing range without a unique key is read: most mismatches are writes in flight.
 const rangeAttempts = 3
 
-// bisect compares a span up to tries times and, if it still differs, its halves, down to single rows.
+// bisect compares a span, and notes the rows that differ. Where no key names them, it reads the span up to tries times
+// and, if it still differs, its halves.
 func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 	var most int64
 	var where int
@@ -132,11 +130,21 @@ func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 			w.count(most)
 			return nil
 		}
-		if s.after == nil && s.upTo == nil && most <= maxListedRows {
-			break // a small table is rechecked together with others
+		whole := s.after == nil && s.upTo == nil
+		if w.t.identity != nil || (whole && most <= maxListedRows) {
+			break // single rows and small tables are rechecked together with others
 		}
 	}
-	if w.t.key != nil && most > maxListedRows && s.bucket.divisor == 0 {
+	if w.t.identity != nil {
+		parts, err := w.differingParts(ctx, s, most)
+		if err == nil {
+			return w.listEach(ctx, parts)
+		}
+		if !db.IsServerError(err, timeoutCodes...) {
+			return err
+		}
+	}
+	if w.t.key != nil && most > maxListedRows {
 		end, err := w.rangeEnd(ctx, w.t, where, s, most/2)
 		if err != nil {
 			return err
@@ -145,40 +153,23 @@ func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 			return w.halves(ctx, s, end, 1) // one half is bound to differ, so do not retry
 		}
 	}
-	return w.narrowDown(ctx, s, sums, most)
+	w.suspectAll(s, sums)
+	return nil
 }
 
-// narrowDown notes the suspects in a span that differs, and that no index splits further.
-func (w *tableRun) narrowDown(ctx context.Context, s span, sums []sum, most int64) error {
-	if len(w.suspects) >= maxDiffering && s.bucket.divisor > 0 {
-		if w.settleSuspects(ctx, w); w.err != nil {
-			return w.err
-		}
-	}
-	switch {
-	case w.t.identity == nil:
-	case most <= maxBucketRows:
-		if named, err := w.rows(ctx, s); named || err != nil {
-			return err
-		}
-	case !w.t.splitByIdentity() && s.bucket.divisor < maxBuckets:
-		return w.bisectEach(ctx, 1, s.buckets()...)
-	}
+// suspectAll notes a span that differs, and whose rows cannot be named.
+func (w *tableRun) suspectAll(s span, sums []sum) {
 	has := make([]string, len(sums))
 	for i := range sums {
 		has[i] = sums[i].String()
 	}
+	_, most, _ := compareSums(w.t.servers, sums)
 	w.count(most)
 	w.suspects = append(w.suspects, newSuspect(nil, s, has))
-	return nil
 }
 
-func (w *tableRun) halves(ctx context.Context, s span, middle key, tries int) error {
-	return w.bisectEach(ctx, tries, span{after: s.after, upTo: middle}, span{after: middle, upTo: s.upTo})
-}
-
-func (w *tableRun) bisectEach(ctx context.Context, tries int, spans ...span) error {
-	for _, s := range spans {
+func (w *tableRun) halves(ctx context.Context, whole span, middle key, tries int) error {
+	for _, s := range []span{{after: whole.after, upTo: middle}, {after: middle, upTo: whole.upTo}} {
 		w.throttle.rest(ctx)
 		if err := w.bisect(ctx, s, tries); err != nil {
 			return err
@@ -189,7 +180,7 @@ func (w *tableRun) bisectEach(ctx context.Context, tries int, spans ...span) err
 
 // shorten splits a span that timed out, using any server with enough rows in it.
 func (w *tableRun) shorten(ctx context.Context, s span, tries int) error {
-	if w.t.key != nil && s.bucket.divisor == 0 {
+	if w.t.key != nil {
 		w.throttle.size = max(w.throttle.size/4, 1)
 		for i := range w.t.servers {
 			end, err := w.rangeEnd(ctx, w.t, i, s, w.throttle.size)
@@ -205,27 +196,52 @@ func (w *tableRun) shorten(ctx context.Context, s span, tries int) error {
 	return nil
 }
 
-// rows lists a span and notes the rows that differ. It reports false if their keys are too long for that.
-func (w *tableRun) rows(ctx context.Context, s span) (bool, error) {
-	found, full, err := w.list(ctx, w.t, func(i int) string { return w.t.from() + w.t.within(i, s) }, 2*maxBucketRows)
-	if err != nil || found.unnamed() {
-		return false, err
-	}
-	if full {
-		w.missed("rows that are written faster than they can be read")
-		return true, nil
-	}
-	w.count(int64(len(found.keys)))
-	for id, has := range found.hashes {
-		switch {
-		case allEqual(w.t.servers, has):
-		case len(w.suspects) >= 2*maxDiffering && !w.t.splitByIdentity(): // rereading them may take scans
-			w.missed("more rows that seem to differ")
-		default:
-			w.suspects = append(w.suspects, newSuspect(found.keys[id], span{}, has))
+func (w *tableRun) listEach(ctx context.Context, parts []span) error {
+	for _, s := range parts {
+		w.throttle.rest(ctx)
+		if err := w.rows(ctx, s); err != nil {
+			return err
 		}
 	}
-	return true, nil
+	return nil
+}
+
+// rows lists a span and notes the rows that differ, or the span itself if their keys are too long for that.
+func (w *tableRun) rows(ctx context.Context, s span) error {
+	found, full, err := w.list(ctx, w.t, func(i int) string { return w.t.from() + w.t.within(i, s) }, 2*maxPartRows)
+	switch {
+	case err != nil:
+		return err
+	case found.unnamed():
+		sums, err := w.sums(ctx, w.t, s)
+		if err == nil {
+			w.suspectAll(s, sums)
+		}
+		return err
+	case full:
+		w.missed("rows that are written faster than they can be read")
+		return nil
+	}
+	w.count(int64(len(found.keys)))
+	maps.DeleteFunc(found.hashes, func(_ string, has []string) bool { return allEqual(w.t.servers, has) })
+	for _, id := range slices.SortedFunc(maps.Keys(found.hashes), humanize.CompareNatural) {
+		if err := w.makeRoom(ctx); err != nil {
+			return err
+		}
+		w.suspects = append(w.suspects, newSuspect(found.keys[id], span{}, found.hashes[id]))
+	}
+	return nil
+}
+
+// makeRoom settles the suspects if one more would pass the limit, and ends the search if they all differ.
+func (w *tableRun) makeRoom(ctx context.Context) error {
+	if len(w.suspects) > 0 && w.result.Differing+len(w.suspects) >= maxDiffering {
+		w.settleSuspects(ctx, w)
+	}
+	if w.err == nil && w.result.Differing >= maxDiffering {
+		return errTooManyDifferences
+	}
+	return w.err
 }
 
 // moved records the suspects that kept changing.
@@ -258,6 +274,8 @@ func (w *tableRun) finish(err error) {
 	switch {
 	case errors.Is(err, errTooManyDifferences):
 		w.result.More = true
+		w.missed("the search stops at " + humanize.Int(maxDiffering) +
+			" differing rows: which other rows differ, and on which servers, is unknown")
 	case errors.Is(err, context.Canceled), errors.Is(err, errAlone):
 		w.missed("the rest was not reached")
 	case db.IsServerError(err, db.Denied...):

@@ -160,7 +160,7 @@ func rowsText(tables []Table) (out []string) {
 		case t.Differing == 0:
 			head = t.Name + ", in rows that no key can name"
 		case t.More:
-			head += ", and the rest of the table was not compared"
+			head += " or more"
 		}
 		out = append(out, head)
 		fit := min(len(t.Examples), maxSectionLines-shown)

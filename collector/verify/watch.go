@@ -148,6 +148,7 @@ func (r *run) reread(ctx context.Context, t *table, suspects []*suspect) ([][]st
 			rows = append(rows, i)
 			continue
 		}
+		r.throttle.rest(ctx)
 		sums, err := r.sums(ctx, t, s.span)
 		if err != nil {
 			return nil, err

@@ -15,8 +15,10 @@ import (
 // table differs on a node that has diverged.
 var (
 	rowsForm = regexp.MustCompile("^SELECT (.+) FROM `(\\w+)`\\.`(\\w+)`(?: FORCE INDEX \\(`\\w+`\\))? WHERE (.+?)" +
-		"(?: ORDER BY `id`)?(?: LIMIT (\\d+))?(?: OFFSET (\\d+))?$")
+		"( GROUP BY 3 ORDER BY NULL)?(?: ORDER BY `id`)?(?: LIMIT (\\d+))?(?: OFFSET (\\d+))?$")
 	boundForm = regexp.MustCompile("`id`(>|<=|=)(\\d+)")
+	// A row's bucket is the rest of its id.
+	bucketForm = regexp.MustCompile(`MOD\(.+,([1-9]\d{0,4})\)(?: IN \(([\d,]+)\))?$`)
 )
 
 // selectRows answers the queries that compare table data, and returns nil for all others.
@@ -27,7 +29,10 @@ func (s *Session) selectRows(sql string) *protocol.Result {
 	}
 	for _, r := range relations {
 		if r.schema == m[2] && r.name == m[3] {
-			ids := r.ids(m[4], m[5], m[6])
+			ids := r.ids(m[4], m[6], m[7])
+			if b := bucketForm.FindStringSubmatch(m[1]); b != nil && m[5] != "" {
+				return textResult(3, s.bucketSums(r, ids, b[1]))
+			}
 			if strings.HasPrefix(m[1], "COUNT(*)") {
 				return textResult(2, [][]string{{strconv.Itoa(max(ids.to-ids.after, 0)), strconv.FormatUint(s.sum(r, ids), 10)}})
 			}
@@ -84,12 +89,40 @@ func (r *relation) ids(where, limit, offset string) span {
 			out.listed = append(out.listed, id)
 		}
 	}
+	if m := bucketForm.FindStringSubmatch(where); m != nil {
+		count, _ := strconv.Atoi(m[1])
+		for number := range strings.SplitSeq(m[2], ",") {
+			bucket, _ := strconv.Atoi(number)
+			out.listed = append(out.listed, out.inBucket(count, bucket)...)
+		}
+	}
 	skip, _ := strconv.Atoi(offset)
 	out.after += skip
 	if most, err := strconv.Atoi(limit); err == nil {
 		out.to = min(out.to, out.after+most)
 	}
 	return out
+}
+
+// inBucket returns the ids of a span that are in one of count buckets.
+func (ids span) inBucket(count, bucket int) (found []int) {
+	for id := ids.after - ids.after%count + bucket; id <= ids.to; id += count {
+		if id > ids.after {
+			found = append(found, id)
+		}
+	}
+	return found
+}
+
+func (s *Session) bucketSums(r *relation, ids span, buckets string) (rows [][]string) {
+	count, _ := strconv.Atoi(buckets)
+	for bucket := range count {
+		if in := ids.inBucket(count, bucket); len(in) > 0 {
+			sum := s.sum(r, span{to: in[len(in)-1]})
+			rows = append(rows, []string{strconv.Itoa(len(in)), strconv.FormatUint(sum, 10), strconv.Itoa(bucket)})
+		}
+	}
+	return rows
 }
 
 func hashOf(what ...any) uint64 {
