@@ -5,7 +5,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -58,9 +57,9 @@ func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
 	return reading, nil
 }
 
-func (r *runtimeSocket) addStickiness(ctx context.Context, pools []*haproxyPool, tables []string) error {
+func (r *runtimeSocket) addStickiness(ctx context.Context, pools []*haproxyPool, tables map[string]bool) error {
 	for _, p := range pools {
-		if !slices.Contains(tables, p.name) {
+		if !tables[p.name] {
 			continue
 		}
 		answers, err := r.poll(ctx, "show table "+p.name)
@@ -204,11 +203,12 @@ func valueIn(line, key string) string {
 
 // smallTables returns the stick tables with so few entries that they are keyed by the balancer's own addresses, as with
 // "stick on dst".
-func smallTables(list string) (names []string) {
+func smallTables(list string) map[string]bool {
 	const few = 4
+	names := map[string]bool{}
 	for line := range strings.Lines(list) {
 		if used := model.ParseNum(valueIn(line, "used:")); used.V > 0 && used.V <= few {
-			names = append(names, valueIn(line, "# table: "))
+			names[valueIn(line, "# table: ")] = true
 		}
 	}
 	return names

@@ -189,17 +189,19 @@ func addServerStates(pools []*haproxyPool, text string) {
 
 // backendsOf says which of the servers that are in get new clients, and returns all.
 func backendsOf(pools []*haproxyPool) []model.Backend {
-	checked := map[string]*haproxyServer{}
+	checked, guarded := map[string]*haproxyServer{}, map[model.PoolRole]bool{}
 	for _, p := range pools {
+		p.noteGuarded(guarded)
 		for i := range p.servers {
 			checked[p.name+"/"+p.servers[i].Name] = &p.servers[i]
 		}
 	}
 	var all []model.Backend
 	for _, p := range pools {
-		reserve := p.isReserve(pools)
+		reserve := p.isReserve(guarded)
 		if !reserve {
 			p.activate()
+			p.noteGuarded(guarded) // a drained server that clients stick to is in after all
 		}
 		for _, s := range p.servers {
 			s.Reserve = reserve
@@ -219,15 +221,18 @@ const idleAfter = 30 * time.Second
 
 // isReserve reports whether the pool is a last resort. HAProxy does not show its rules, so that is one which nobody uses,
 // whose check knows nothing of Galera, and beside which a pool of the same role has a check that does.
-func (p *haproxyPool) isReserve(all []*haproxyPool) bool {
-	if !p.idle || len(p.servers) == 0 || slices.ContainsFunc(p.servers, haproxyServer.checksGalera) {
-		return false
+func (p *haproxyPool) isReserve(guarded map[model.PoolRole]bool) bool {
+	unchecked := len(p.servers) > 0 && !slices.ContainsFunc(p.servers, haproxyServer.checksGalera)
+	return p.idle && unchecked && guarded[p.servers[0].Role]
+}
+
+// noteGuarded notes the pool's role if its check knows of Galera.
+func (p *haproxyPool) noteGuarded(roles map[model.PoolRole]bool) {
+	for i := range p.servers {
+		if s := &p.servers[i]; s.checksGalera() && (s.AsksServe || s.State.In()) {
+			roles[s.Role] = true
+		}
 	}
-	return slices.ContainsFunc(all, func(o *haproxyPool) bool {
-		return slices.ContainsFunc(o.servers, func(s haproxyServer) bool {
-			return s.Role == p.servers[0].Role && s.checksGalera() && (s.AsksServe || s.State.In())
-		})
-	})
 }
 
 func (s haproxyServer) checksGalera() bool { return s.Check == model.CheckScript }

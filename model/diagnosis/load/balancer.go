@@ -33,10 +33,18 @@ func findFullPools(v *rule.View) (out []model.Finding) {
 	}
 	for i := range v.Balancers {
 		b := &v.Balancers[i]
+		if !b.Up() || len(b.Found.Queues) == 0 {
+			continue
+		}
+		whole, pools := usesOf(b)
 		for _, q := range b.Found.Queues {
-			busiest := busiestBackend(b, &q)
-			if b.Up() && hurts(&q) && busiest != nil {
-				out = append(out, fullPool(v, b, &q, busiest))
+			use := pools[q.Pool]
+			if q.Frontend {
+				use = whole
+			}
+			// HAProxy does not show where a frontend leads, so half of its sessions must be connections to our nodes.
+			if hurts(&q) && use.busiest != nil && 2*use.connections >= q.Limit {
+				out = append(out, fullPool(v, b, &q, use.busiest))
 			}
 		}
 	}
@@ -53,24 +61,29 @@ func hurts(q *model.Queue) bool {
 	return isLong || shutsOut || q.Wait >= longWait
 }
 
-// busiestBackend returns the node that has most of a queue's connections, or nil if they lead to another cluster.
-// HAProxy does not show where a frontend leads, so half of its sessions must be connections to our nodes.
-func busiestBackend(b *model.Balancer, q *model.Queue) (busiest *model.Backend) {
-	var used int64
+// poolUse is how many connections lead to our nodes, and which backend has most of them.
+type poolUse struct {
+	connections int64
+	busiest     *model.Backend
+}
+
+func (u poolUse) with(b *model.Backend) poolUse {
+	u.connections += b.Connections.V
+	if u.busiest == nil || b.Connections.V > u.busiest.Connections.V {
+		u.busiest = b
+	}
+	return u
+}
+
+// usesOf returns the use of a whole balancer, and that of each pool.
+func usesOf(b *model.Balancer) (whole poolUse, pools map[string]poolUse) {
+	pools = map[string]poolUse{}
 	for i := range b.Backends {
-		backend := &b.Backends[i]
-		if backend.Node == "" || (backend.Pool != q.Pool && !q.Frontend) {
-			continue
-		}
-		used += backend.Connections.V
-		if busiest == nil || backend.Connections.V > busiest.Connections.V {
-			busiest = backend
+		if backend := &b.Backends[i]; backend.Node != "" {
+			whole, pools[backend.Pool] = whole.with(backend), pools[backend.Pool].with(backend)
 		}
 	}
-	if 2*used < q.Limit {
-		return nil
-	}
-	return busiest
+	return whole, pools
 }
 
 func fullPool(v *rule.View, b *model.Balancer, q *model.Queue, busiest *model.Backend) model.Finding {

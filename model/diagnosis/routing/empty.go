@@ -14,7 +14,7 @@ func findEmptyPools(f *front) []model.Finding {
 	var empty routes
 	for _, p := range f.pools {
 		// A pool of one server beside the writer's is a door to that node, and closes with it.
-		door := len(p.routes) == 1 && f.routes.at(p.balancer).where(route.writes).has(route.active)
+		door := len(p.routes) == 1 && f.sites[p.balancer].takesWrites
 		if !p.routes.has(route.active) && !door && !p.routes[0].Reserve {
 			empty = append(empty, p.routes...)
 		}

@@ -43,8 +43,9 @@ func Changes(before, now *model.Snapshot) (out []model.Event) {
 		if !b.Up() || old.Asked.IsZero() {
 			continue
 		}
+		was := statesOf(old)
 		for k := range b.Backends {
-			if what := backendChange(now, old, &b.Backends[k]); what.head != "" {
+			if what := backendChange(now, was, &b.Backends[k]); what.head != "" {
 				all.add(what, b.Name+"/"+b.Backends[k].Pool)
 			}
 		}
@@ -69,11 +70,22 @@ func linkChange(old, b *model.Balancer) change {
 	return change{}
 }
 
+// slot is a server in a pool, by the balancer's own names.
+type slot struct{ pool, server string }
+
+func statesOf(b *model.Balancer) map[slot]model.BackendState {
+	states := make(map[slot]model.BackendState, len(b.Backends))
+	for _, backend := range slices.Backward(b.Backends) { // of two with one name, the first counts
+		states[slot{backend.Pool, backend.Name}] = backend.State
+	}
+	return states
+}
+
 // backendChange describes how a backend differs from the last reading. A move between active and standby is told as a
 // change of the writer.
-func backendChange(s *model.Snapshot, old *model.Balancer, b *model.Backend) change {
-	i := slices.IndexFunc(old.Backends, func(x model.Backend) bool { return x.Pool == b.Pool && x.Name == b.Name })
-	if i < 0 || old.Backends[i].State == b.State || (old.Backends[i].State.In() && b.State.In()) {
+func backendChange(s *model.Snapshot, before map[slot]model.BackendState, b *model.Backend) change {
+	was, known := before[slot{b.Pool, b.Name}]
+	if !known || was == b.State || (was.In() && b.State.In()) {
 		return change{}
 	}
 	if b.State.In() {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/judge"
@@ -18,6 +19,28 @@ type front struct {
 	ruling *judge.Ruling
 	pools  []*pool
 	routes routes
+	sites  map[*model.Balancer]site
+}
+
+// site sums up the pools of one balancer. There may be thousands, so no rule goes through all of them for each one.
+type site struct {
+	clients       int
+	takesWrites   bool
+	singleWriters int      // pools
+	active        []string // the IDs of the nodes that get new clients in some pool, and "" for any other server
+}
+
+func siteOf(pools []*pool) (s site) {
+	for _, p := range pools {
+		s.clients += p.routes.clients()
+		for _, r := range p.routes.where(route.active) {
+			s.active, s.takesWrites = lists.AppendNew(s.active, r.Node), s.takesWrites || p.writes
+		}
+		if p.singleWriter() {
+			s.singleWriters++
+		}
+	}
+	return s
 }
 
 // pool is one pool of one balancer.
@@ -39,18 +62,21 @@ type route struct {
 type routes []route
 
 func frontOf(v *rule.View) *front {
-	f := &front{View: v, ruling: rule.Ruling(v)}
+	f := &front{View: v, ruling: rule.Ruling(v), sites: map[*model.Balancer]site{}}
 	for i := range v.Balancers {
 		b := &v.Balancers[i]
 		if !b.Up() {
 			continue
 		}
-		for _, p := range poolsOf(b) {
+		pools := poolsOf(b)
+		f.sites[b] = siteOf(pools)
+		for _, p := range pools {
 			f.pools, f.routes = append(f.pools, p), append(f.routes, p.routes...)
 		}
 	}
+	clients := f.routes.clients()
 	for _, p := range f.pools {
-		p.passive = f.routes.clients() > 0 && f.routes.at(p.balancer).clients() == 0
+		p.passive = clients > 0 && f.sites[p.balancer].clients == 0
 	}
 	return f
 }
@@ -126,8 +152,12 @@ func (rs routes) to(node string) routes {
 	return rs.where(func(r route) bool { return r.Node == node })
 }
 
-func (rs routes) at(b *model.Balancer) routes {
-	return rs.where(func(r route) bool { return r.pool.balancer == b })
+// by groups the routes by a property.
+func (rs routes) by(property func(route) string) (groups lists.Groups[string, route]) {
+	for _, r := range rs {
+		groups.Add(property(r), r)
+	}
+	return groups
 }
 
 func (rs routes) clients() (sum int) {
@@ -139,9 +169,10 @@ func (rs routes) clients() (sum int) {
 
 // distinct returns what the routes have for a property, in order, without repeats and blanks.
 func (rs routes) distinct(property func(route) string) (out []string) {
+	seen := map[string]bool{"": true}
 	for _, r := range rs {
-		if value := property(r); value != "" && !slices.Contains(out, value) {
-			out = append(out, value)
+		if value := property(r); !seen[value] {
+			out, seen[value] = append(out, value), true
 		}
 	}
 	return out
@@ -149,9 +180,9 @@ func (rs routes) distinct(property func(route) string) (out []string) {
 
 func (rs routes) nodes() []string { return rs.distinct(func(r route) string { return r.Node }) }
 
-func (rs routes) balancers() []string {
-	return rs.distinct(func(r route) string { return r.pool.balancer.Name })
-}
+func (r route) place() string { return r.pool.balancer.Name }
+
+func (rs routes) balancers() []string { return rs.distinct(route.place) }
 
 // places names the balancers.
 func (rs routes) places() string { return humanize.Some(rs.balancers()) }

@@ -87,8 +87,9 @@ func findForeignBackends(f *front) (out []model.Finding) {
 		}
 		return !r.ordered() // HAProxy keeps the free slots of a server-template in maintenance
 	})
+	byName := foreign.by(func(r route) string { return serverName(f.Whole, r.Backend) })
 	for _, name := range f.servers(foreign) {
-		out = append(out, f.foreign(name, foreign.where(func(r route) bool { return serverName(f.Whole, r.Backend) == name })))
+		out = append(out, f.foreign(name, byName.Of[name]))
 	}
 	return out
 }

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -40,7 +41,7 @@ func findFailingChecks(f *front) (out []model.Finding) {
 // passedOver reports whether a server is out of a pool because of its role, like the writer in a pool for reads. Then the
 // pool has another, and the check says so or the same balancer uses this one elsewhere.
 func (f *front) passedOver(r route) bool {
-	spare := r.Spare || f.routes.to(r.Node).at(r.pool.balancer).has(route.active)
+	spare := r.Spare || slices.Contains(f.sites[r.pool.balancer].active, r.Node)
 	return spare && r.pool.routes.has(route.active)
 }
 

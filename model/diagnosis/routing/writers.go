@@ -2,6 +2,7 @@ package routing
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,7 +43,7 @@ func findTwoWriters(f *front) []model.Finding {
 			writers = append(writers, p.routes.where(f.writing)...)
 		}
 	}
-	writers = writers.where(func(r route) bool { return writers.has(func(other route) bool { return f.rivals(r, other) }) })
+	writers = f.rivals(writers)
 	if len(writers) == 0 || f.SolePrimary() == nil { // in a split brain that is not the news
 		return nil
 	}
@@ -75,14 +76,15 @@ func findTwoWriters(f *front) []model.Finding {
 
 func (f *front) writesActively(r route) bool { return r.active() && f.writing(r) }
 
-// rivals reports whether two routes take the same clients to different nodes. Several pools of one balancer may well have
-// a writer each.
-func (f *front) rivals(a, b route) bool {
-	onlyPool := func(p *pool) bool {
-		return !f.routes.at(p.balancer).has(func(r route) bool { return r.pool != p && r.pool.singleWriter() })
-	}
-	counterparts := a.pool.balancer != b.pool.balancer && onlyPool(a.pool) && onlyPool(b.pool)
-	return a.Node != b.Node && (a.Pool == b.Pool || counterparts)
+// rivals returns the writers whose clients another takes to a different node. Several pools of one balancer may well
+// have a writer each.
+func (f *front) rivals(writers routes) routes {
+	inOnlyPool := func(r route) bool { return f.sites[r.pool.balancer].singleWriters == 1 }
+	byPool, counterparts := writers.by(func(r route) string { return r.Pool }), writers.where(inOnlyPool)
+	return writers.where(func(r route) bool {
+		elsewhere := func(other route) bool { return other.Node != r.Node }
+		return slices.ContainsFunc(byPool.Of[r.Pool], elsewhere) || (inOnlyPool(r) && counterparts.has(elsewhere))
+	})
 }
 
 func (f *front) describeLeftBehind(x *model.Finding, left routes) {
@@ -123,7 +125,11 @@ func (f *front) addConflicts(x *model.Finding) string {
 
 // destinations says where routes lead, balancer by balancer: "lb1 sends writes to db1, lb2 to db3".
 func (f *front) destinations(rs routes, what string) string {
-	target := func(r route) string { return strings.Join(f.servers(rs.at(r.pool.balancer)), "+") }
+	targets := map[string]string{}
+	for place, there := range rs.by(route.place).Of {
+		targets[place] = strings.Join(f.servers(there), "+")
+	}
+	target := func(r route) string { return targets[r.place()] }
 	var parts []string
 	for i, to := range rs.distinct(target) {
 		same := rs.where(func(r route) bool { return target(r) == to })
