@@ -9,15 +9,23 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/collector/report/schema"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
 // copies reads a schema from each server for comparison. A server that fails is skipped and noted as a gap.
 func (v *Survey) copies(ctx context.Context, name string, from []*Server, out *report.Checked) []schema.Copy {
+	builders, errs := make([]builder, len(from)), make([]error, len(from))
+	var reads safe.Group
+	for i, s := range from {
+		builders[i] = builder{server: s, name: name}
+		reads.Go(func() { errs[i] = builders[i].read(ctx) })
+	}
+	reads.Wait()
 	var all []schema.Copy
-	for _, s := range from {
-		b := &builder{server: s, name: name}
-		if err := b.read(ctx); err != nil {
+	for i, s := range from {
+		b := &builders[i]
+		if err := errs[i]; err != nil {
 			out.Gaps = append(out.Gaps, gap("schema "+model.Printable(name, 64)+" on "+s.Name, err, "GRANT SELECT ON *.*"))
 			continue
 		}
@@ -33,7 +41,7 @@ func (v *Survey) mixedVersions() bool {
 	})
 }
 
-// confirmDifferences drops differences that were only DDL in flight: servers are read one after another.
+// confirmDifferences drops differences that were only DDL in flight.
 func (v *Survey) confirmDifferences(ctx context.Context, scope *schema.Scope, found []model.Finding, out *report.Checked) []model.Finding {
 	differs := func(f model.Finding) bool { return f.Rule == schema.Differs }
 	if !slices.ContainsFunc(found, differs) {

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/collector/report/schema"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -219,25 +220,30 @@ func (v *Survey) indexStatsSpan(ctx context.Context, out *report.Checked) time.D
 	return least
 }
 
-// schema reads one schema from all servers and checks it.
+// schema reads one schema from all servers at once, and checks it.
 func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 	scope := v.common
 	label := "schema " + model.Printable(name, 64)
 	b := &builder{server: v.Servers[0], name: name, full: true}
-	if err := b.read(ctx); err != nil {
+	var others safe.Group
+	var ofCopies report.Checked
+	others.Go(func() { scope.Copies = v.copies(ctx, name, v.Servers[1:], &ofCopies) })
+	err := b.read(ctx)
+	others.Wait()
+	if err != nil {
 		unread := gap(label, err, "GRANT SELECT ON *.*")
 		unread.Tables = true
 		out.Gaps = append(out.Gaps, unread)
 		return
 	}
-	out.Gaps = append(out.Gaps, b.gaps...)
+	out.Gaps = slices.Concat(out.Gaps, b.gaps, ofCopies.Gaps)
 	scope.Schema = b.schema()
 	for _, t := range scope.Tables {
 		if c := t.NearlyExhausted(); c != nil {
 			b.definition(ctx, t, c)
 		}
 	}
-	scope.Copies, scope.MixedVersions = v.copies(ctx, name, v.Servers[1:], out), v.mixedVersions()
+	scope.MixedVersions = v.mixedVersions()
 	v.readOnMySQL(ctx, &scope, out)
 	v.countRows(ctx, &scope, out)
 	v.usage.fill(&scope.Schema, len(v.readers()))
