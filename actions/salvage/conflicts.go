@@ -58,8 +58,8 @@ func (p *Plan) rivals(r *row, m *mention, targets []*Column, d *id) bool {
 func (p *Plan) findMoves() {
 	p.moves, p.pinned, p.twins = map[*id]bool{}, map[*id]*Column{}, map[string][]*id{}
 	for _, r := range p.active(p.lost) {
-		for i := range r.mentions {
-			p.noteMention(r, &r.mentions[i])
+		for m := range r.mentions() {
+			p.noteMention(r, m)
 		}
 	}
 }
@@ -107,13 +107,8 @@ func (p *Plan) moving(r *row, m *mention) []*id {
 
 // keyMoves reports whether a key has an id that gets a new value if it is taken.
 func (p *Plan) keyMoves(r *row, k key) bool {
-	for i := range r.mentions {
-		m := &r.mentions[i]
-		image := r.After
-		if m.before {
-			image = r.Before
-		}
-		inKey := slices.Contains(r.table.Keys[k.index], m.column.index) && slices.Contains(r.keysOf(image), k)
+	for m := range r.mentions() {
+		inKey := slices.Contains(r.table.Keys[k.index], m.column.index) && slices.Contains(r.keysOf(r.image(m.before)), k)
 		if inKey && p.moving(r, m) != nil {
 			return true
 		}
@@ -143,7 +138,7 @@ func (p *Plan) mayMerge(r *row) bool {
 // idOf returns the AUTO_INCREMENT value that an insert has taken, or nil.
 func (s *side) idOf(r *row) *id {
 	if c := r.table.autoColumn(); c != nil && r.After != nil {
-		if d := idIn(s.made[c.text(r.After[c.index])], c); d != nil && d.row == r {
+		if d := idIn(s.made[c.text(r.at(r.After, c.index))], c); d != nil && d.row == r {
 			return d
 		}
 	}
@@ -225,13 +220,12 @@ func (p *Plan) checkOrphans() {
 
 // removedParents returns the changes with which the other side has removed rows that this one may refer to.
 func (p *Plan) removedParents(r *row, other *side) (removers []*row) {
-	for i := range r.mentions {
-		m := &r.mentions[i]
+	for m := range r.mentions() {
 		targets, said := p.rules.targets(r, m)
 		for _, d := range m.gone {
 			believed := !said && p.evidence.mayReferToOld(m.place, d.column)
 			if believed && !p.leavesOut(d.row) {
-				p.guesses = append(p.guesses, assumption{ignore, m.selector(), notReference, nil})
+				p.assume(ignore, m.selector(), notReference, nil)
 			}
 			if believed || (d.column != m.column && slices.Contains(targets, d.column)) {
 				removers = append(removers, d.row)

@@ -22,7 +22,7 @@ func (r *row) difference(i int) (text string, ok bool) {
 	}
 	var numbers [2]big.Rat
 	scale := 0
-	for k, text := range []string{c.text(r.Before[i]), c.text(r.After[i])} {
+	for k, text := range []string{c.text(r.at(r.Before, i)), c.text(r.at(r.After, i))} {
 		if !c.isFloat() && !plainNumber().MatchString(text) {
 			return "", false
 		}
@@ -48,7 +48,7 @@ func (c *Column) mayCount() bool {
 // hasTime reports whether a change sets a column to about its own Unix time, in seconds or a finer unit.
 func (r *row) hasTime(c *Column) bool {
 	const day = 24 * 60 * 60
-	value, _ := strconv.ParseFloat(c.text(r.After[c.index]), 64)
+	value, _ := strconv.ParseFloat(c.text(r.at(r.After, c.index)), 64)
 	return slices.ContainsFunc([]float64{1, 1e3, 1e6}, func(unit float64) bool {
 		return math.Abs(value/unit-float64(r.entry.At.Unix())) < day
 	})
@@ -83,7 +83,7 @@ func (s *Study) findCounters() {
 		for i, c := range r.table.Columns {
 			if by, ok := r.difference(i); ok && by[0] != '-' && !r.hasTime(c) {
 				d := draw{r.placeOf(c, r.After), r}
-				drawn[c.text(r.Before[i])], drawn[c.text(r.After[i])] = d, d
+				drawn[c.text(r.at(r.Before, i))], drawn[c.text(r.at(r.After, i))] = d, d
 				raised[d.place]++
 			}
 		}
@@ -166,7 +166,7 @@ func extend(reserves []*reserve, r *row, m mention) []*reserve {
 	if raised := changed && by[0] != '-'; !raised || !m.isNumbering() {
 		return reserves
 	}
-	low, _ := strconv.ParseInt(m.column.text(r.Before[m.column.index]), 10, 64)
+	low, _ := strconv.ParseInt(m.column.text(r.at(r.Before, m.column.index)), 10, 64)
 	high, _ := strconv.ParseInt(m.text, 10, 64)
 	i := slices.IndexFunc(reserves, func(v *reserve) bool {
 		return v.place == m.place && slices.Equal(v.row.keys, r.keys)
@@ -192,10 +192,10 @@ func (s *side) serials() map[serialNumber]*row {
 	rows, shared := map[serialNumber]*row{}, map[serialNumber]bool{}
 	for _, r := range s.rows {
 		for i, c := range r.table.Columns {
-			if c.automatic() || c.declared || !r.sets(i) || strings.Trim(c.text(r.After[i]), "0") == "" {
+			if c.automatic() || c.declared || !r.sets(i) || strings.Trim(c.text(r.at(r.After, i)), "0") == "" {
 				continue
 			}
-			if n := (serialNumber{r.placeOf(c, r.After), c.text(r.After[i])}); n.isSerial() && !r.After[i].Null {
+			if n := (serialNumber{r.placeOf(c, r.After), c.text(r.at(r.After, i))}); n.isSerial() && !r.at(r.After, i).Null {
 				rows[n] = cmp.Or(rows[n], r)
 				shared[n] = shared[n] || rows[n].entry.run != r.entry.run
 			}

@@ -28,9 +28,18 @@ func (c *catalog) each(ctx context.Context, sql string, row func(db.Row)) {
 	}
 }
 
-// Define reads the definitions of tables from a node that has the kept data. One that the account cannot see stays
-// unknown. One that was saved stays if the table has been altered since: the lost rows were written for it.
+// Define is ReadTables, and then TestGuesses if the sides are small enough for that.
 func (s *Saved) Define(ctx context.Context, session *db.Session) error {
+	err := s.ReadTables(ctx, session)
+	if err == nil && NewReading(s).Memory() <= UsualMemory {
+		NewStudy(s).TestGuesses(ctx, session)
+	}
+	return err
+}
+
+// ReadTables reads the definitions of tables from a node that has the kept data. One that the account cannot see
+// stays unknown. One that was saved stays if the table has been altered since: the lost rows were written for it.
+func (s *Saved) ReadTables(ctx context.Context, session *db.Session) error {
 	const batch = 50 // so that no statement runs into its time limit
 	c := &catalog{session: session}
 	s.MySQL = session.Server.Flavour != model.FlavourMariaDB
@@ -63,9 +72,6 @@ func (s *Saved) Define(ctx context.Context, session *db.Session) error {
 				s.Tables = append(s.Tables, d)
 			}
 		}
-	}
-	if s.Kept.Node != "" { // else the rows are only to be shown
-		s.testGuesses(ctx, session)
 	}
 	return nil
 }

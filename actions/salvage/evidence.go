@@ -71,12 +71,15 @@ func (s *sightings) countsUp() bool {
 	return true
 }
 
-// collect gives each row the mentions that match a row which its own side has made, or the other has removed.
-func (e evidence) collect(own, other *side) {
+// collect gives each row those of its mentions that are wanted.
+func (e evidence) collect(own, other *side, wanted func(*mention) bool) {
 	latest := map[*Column]int64{}
+	var matches []match
+	var m mention
 	for _, r := range own.rows {
 		before := true
-		note := func(m mention) {
+		note := func(found mention) {
+			m = found
 			m.before = before
 			var ahead []*id // a request may store a child before its parent
 			for _, d := range own.made[m.value] {
@@ -91,13 +94,14 @@ func (e evidence) collect(own, other *side) {
 				m.gone = other.removed[m.value]
 				e.count(own, latest, r, m)
 			}
-			if m.ids = append(m.ids, ahead...); len(m.ids)+len(m.gone) > 0 {
-				r.mentions = append(r.mentions, m)
+			if m.ids = append(m.ids, ahead...); wanted(&m) {
+				matches = append(matches, m.match())
 			}
 		}
 		r.eachMention(r.Before, note)
 		before = false
 		r.eachMention(r.After, note)
+		r.matches, matches = slices.Concat(matches), matches[:0] // without spare room
 		if d := own.idOf(r); d != nil {
 			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
 		}
@@ -116,7 +120,7 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 	seen.values, seen.written = remember(seen.values, m.value), seen.written+1
 	seen.echoes = slices.DeleteFunc(seen.echoes, func(c *Column) bool {
 		mayRefer := c.integer && !c.automatic() && c != m.column
-		return !mayRefer || c.text(r.After[c.index]) != m.value
+		return !mayRefer || c.text(r.at(r.After, c.index)) != m.value
 	})
 	for _, d := range m.ids {
 		t := seen.of(d.column)

@@ -48,12 +48,11 @@ const (
 	testTime                 = 20 * time.Second // for all
 )
 
-// testGuesses asks the kept data about each guess that the proposal will need. What is not answered stays untested.
-func (s *Saved) testGuesses(ctx context.Context, session *db.Session) {
+// TestGuesses asks the kept data about each guess that the proposal will need. What is not answered stays untested.
+func (s *Study) TestGuesses(ctx context.Context, session *db.Session) {
+	guesses, fits := s.guesses(), map[string]Fit{}
 	ctx, cancel := context.WithTimeout(ctx, testTime)
 	defer cancel()
-	study, fits := NewStudy(s), map[string]Fit{}
-	guesses := study.guesses()
 	for _, g := range guesses.Keys {
 		err := session.Rows(ctx, g.query(guesses.Of[g]), 1, func(r db.Row) {
 			fits[g.name()] = Fit{int(r.Num(0).V), int(r.Num(1).V)}

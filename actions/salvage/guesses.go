@@ -2,16 +2,25 @@ package salvage
 
 import (
 	"slices"
+	"unique"
 
 	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // assumption is a guess that can hold work back, with the entry of a rule that overrides it.
 type assumption struct {
+	override unique.Handle[override]
+	ties     *entry // to other work; nil if the guess is a cause by itself
+}
+
+type override struct {
 	action action
 	selector
 	unless string
-	ties   *entry // to other work; nil if the guess is a cause by itself
+}
+
+func (p *Plan) assume(a action, s selector, unless string, ties *entry) {
+	p.guesses = append(p.guesses, assumption{unique.Make(override{a, s, unless}), ties})
 }
 
 const (
@@ -29,11 +38,12 @@ func (p *Proposal) askAboutGuesses() {
 		asked[n.selector] = asked[n.selector] || n.rule.action.namesPlaces()
 	}
 	for _, g := range p.plan.guesses {
-		if g.action == ignore && asked[g.selector] {
+		o := g.override.Value()
+		if o.action == ignore && asked[o.selector] {
 			continue
 		}
 		if g.ties == nil || p.plan.reasonOf(g.ties).reason == Depends {
-			p.ask(g.action, g.table, g.selector, g.unless)
+			p.ask(o.action, o.table, o.selector, o.unless)
 		}
 	}
 }
@@ -60,7 +70,7 @@ func (p *Plan) noteRequest(held, other *entry) {
 		return
 	}
 	for _, r := range held.rows {
-		p.guesses = append(p.guesses, assumption{separate, selector{table: r.table}, notRequest, other})
+		p.assume(separate, selector{table: r.table}, notRequest, other)
 	}
 }
 
@@ -74,7 +84,7 @@ func (p *Plan) linkCounters(g graph) {
 		r := l.parent
 		c := r.table.firstColumn(func(c *Column) bool { return r.sets(c.index) && p.isCounter(r, c) })
 		if c != nil {
-			p.guesses = append(p.guesses, assumption{separate, r.placeOf(c, r.After).selector(), notCounter, r.entry})
+			p.assume(separate, r.placeOf(c, r.After).selector(), notCounter, r.entry)
 		}
 		return c != nil
 	}
@@ -124,7 +134,8 @@ func (p *Plan) linkReplacements(g graph, rows []*row) {
 			}
 			g.join(r.entry, deleter)
 			at := selector{table: r.table, column: by}
-			p.guesses = append(p.guesses, assumption{separate, at, unless, r.entry}, assumption{separate, at, unless, deleter})
+			p.assume(separate, at, unless, r.entry)
+			p.assume(separate, at, unless, deleter)
 		}
 		f, known := r.family()
 		switch {

@@ -2,6 +2,8 @@ package salvage
 
 import (
 	"bufio"
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
-// List is the transactions that are held back.
+// List is the transactions that are held back. It is written in portions, and never held whole.
 type List struct {
 	Version  int         `json:"version"`
 	Lost     *sides.Side `json:"lost"`
@@ -25,8 +27,6 @@ type List struct {
 	Restored []int64     `json:"in_sql"` // seqnos
 	Held     []Held      `json:"held_back"`
 	Causes   []Cause     `json:"causes"` // the one that holds most back first
-
-	reasons map[int64][]cause // by piece
 }
 
 // Cause is what has first held back some pieces of work, and with them those that need them.
@@ -48,7 +48,7 @@ type Held struct {
 	Also       []string  `json:"also,omitempty"` // its further reasons
 	Statements []string  `json:"statements"`
 	Rows       []HeldRow `json:"rows"`
-	KeptRows   []HeldRow `json:"kept_rows,omitempty"` // the kept side's last changes to the same keys
+	KeptRows   []HeldRow `json:"kept_rows,omitzero"` // the kept side's last changes to the same keys
 }
 
 // HeldRow has values by the names of their columns, or else by @1, @2 and so on.
@@ -60,38 +60,82 @@ type HeldRow struct {
 	columns   []string
 }
 
-// List leaves out all values if it is private.
-func (p *Plan) List(private bool) *List {
+// writeJSON writes the List. It leaves out all values if that is private.
+func (p *Plan) writeJSON(out *bufio.Writer, private bool) {
 	l := &List{Version: 1, Lost: p.Lost, Kept: p.Kept, Restored: []int64{}, Held: []Held{}, Causes: p.Causes()}
-	l.reasons = map[int64][]cause{}
-	for _, w := range p.pieces {
-		l.reasons[w.name()] = append(l.reasons[w.name()], p.reasonsOf(w)...)
-	}
+	var held []*entry
 	for _, e := range p.lost.entries {
-		c := p.reasonOf(e)
-		if c.reason == "" {
+		if p.reasonOf(e).reason == "" {
 			l.Restored = append(l.Restored, e.Seqno)
-			continue
+		} else {
+			held = append(held, e)
 		}
-		h := Held{
-			Seqno: e.Seqno, Piece: p.pieceOf[e.index].name(), At: e.At.UTC(), Reason: c.reason, Why: c.why,
-			Statements: e.statements(),
-		}
-		for _, also := range p.further[e] {
-			h.Also = append(h.Also, string(also.reason)+": "+also.why)
-		}
-		for i := 0; private && i < len(h.Statements); i++ {
-			h.Statements[i] = privacy.Form(sqltext.Normalise(h.Statements[i]))
-		}
-		for _, r := range e.rows {
-			h.Rows = append(h.Rows, r.listed(private))
-			if theirs := p.clashes[r]; theirs != nil {
-				h.KeptRows = append(h.KeptRows, theirs.listed(private))
-			}
-		}
-		l.Held = append(l.Held, h)
 	}
-	return l
+	writeRow := func(r *row) { _, _ = out.Write(encoded(r.listed(private))) }
+	rest := fill(out, encoded(l), "held_back", held, func(e *entry) {
+		kept := p.keptRows(e)
+		rest := fill(out, encoded(p.listed(e, len(kept) > 0, private)), "rows", e.rows, writeRow)
+		_, _ = out.Write(fill(out, rest, "kept_rows", kept, writeRow))
+	})
+	_, _ = out.Write(append(rest, '\n'))
+}
+
+func encoded[T *List | Held | HeldRow](value T) []byte {
+	text, _ := json.Marshal(value) //nolint:errchkjson // these types have nothing that JSON refuses
+	return text
+}
+
+// fill writes JSON up to the empty list of a key, and the items into that. It returns what is left to write.
+func fill[T any](out *bufio.Writer, text []byte, key string, items []T, write func(T)) (rest []byte) {
+	if len(items) == 0 {
+		return text
+	}
+	start := `"` + key + `":[` // no string can have this, since its quotes are escaped
+	before, rest, _ := bytes.Cut(text, []byte(start))
+	_, _ = out.WriteString(string(before) + start)
+	for i, item := range items {
+		if i > 0 {
+			_ = out.WriteByte(',')
+		}
+		write(item)
+	}
+	return rest
+}
+
+// listed has empty lists where there are rows to fill in.
+func (p *Plan) listed(e *entry, clashes, private bool) Held {
+	c := p.reasonOf(e)
+	h := Held{
+		Seqno: e.Seqno, Piece: p.pieceOf[e.index].name(), At: e.At.UTC(), Reason: c.reason, Why: c.why,
+		Statements: e.shownStatements(private),
+	}
+	for _, also := range p.further[e] {
+		h.Also = append(h.Also, string(also.reason)+": "+also.why)
+	}
+	if len(e.rows) > 0 {
+		h.Rows = []HeldRow{}
+	}
+	if clashes {
+		h.KeptRows = []HeldRow{}
+	}
+	return h
+}
+
+func (e *entry) shownStatements(private bool) []string {
+	all := statementsOf(e.Transaction)
+	for i := 0; private && i < len(all); i++ {
+		all[i] = privacy.Form(sqltext.Normalise(all[i]))
+	}
+	return all
+}
+
+func (p *Plan) keptRows(e *entry) (kept []*row) {
+	for _, r := range e.rows {
+		if theirs := p.clashes[r]; theirs != nil {
+			kept = append(kept, theirs)
+		}
+	}
+	return kept
 }
 
 // Causes groups the pieces that are held back.
@@ -135,27 +179,31 @@ func (r *row) listed(private bool) HeldRow {
 	h.Before, h.After = map[string]*string{}, map[string]*string{}
 	for i, c := range r.table.Columns {
 		h.columns = append(h.columns, c.Name)
-		if r.Before != nil && !r.Before[i].Absent {
-			h.Before[c.Name] = c.shown(r.Before[i])
+		if r.Before != nil && !r.at(r.Before, i).Absent {
+			h.Before[c.Name] = c.shown(r.at(r.Before, i))
 		}
-		if r.After != nil && !r.After[i].Absent {
-			h.After[c.Name] = c.shown(r.After[i])
+		if r.After != nil && !r.at(r.After, i).Absent {
+			h.After[c.Name] = c.shown(r.at(r.After, i))
 		}
 	}
 	return h
 }
 
-// WriteText writes the list for a person. Errors are those of the writer's Flush.
-func (l *List) WriteText(out *bufio.Writer) {
+// writeText writes the list for a person.
+func (p *Plan) writeText(out *bufio.Writer, private bool) {
 	line := func(text string) { _, _ = out.WriteString(model.Printable(text, 0) + "\n") }
-	var held lists.Groups[int64, Held]
-	for _, h := range l.Held {
-		if h.Reason != Skipped {
-			held.Add(h.Piece, h)
+	var held lists.Groups[int64, *entry]
+	for _, e := range p.lost.entries {
+		if reason := p.reasonOf(e).reason; reason != "" && reason != Skipped {
+			held.Add(p.pieceOf[e.index].name(), e)
 		}
 	}
-	line("Lost, on " + l.Lost.Node + ": " + l.Lost.Line())
-	line("Kept, on " + l.Kept.Node + ": " + l.Kept.Line())
+	var named lists.Groups[int64, *piece] // transactions without a seqno of their own share a name
+	for _, w := range p.pieces {
+		named.Add(w.name(), w)
+	}
+	line("Lost, on " + p.Lost.Node + ": " + p.Lost.Line())
+	line("Kept, on " + p.Kept.Node + ": " + p.Kept.Line())
 	line("")
 	if held.Keys == nil {
 		line("Nothing is held back.")
@@ -163,30 +211,32 @@ func (l *List) WriteText(out *bufio.Writer) {
 	}
 	line("Held back: " + pieces(len(held.Keys)) + ". By first cause:")
 	const listed, width = 12, 120
-	_, _ = out.WriteString(causeTable(l.Causes, listed, width) + "\n")
+	_, _ = out.WriteString(causeTable(p.Causes(), listed, width) + "\n")
 	line("Each piece follows. lost-rows.sql has its rows and statements (not written with privacy on).")
 	for _, name := range held.Keys {
 		all := held.Of[name]
 		line("")
 		line(fmt.Sprintf("piece %d: %s, %s", name, humanize.Count(len(all), "transaction"),
-			all[0].At.Format(time.DateTime+" MST")))
-		for _, c := range l.reasons[name] {
-			line("  " + string(c.reason) + ": " + c.why)
+			all[0].At.UTC().Format(time.DateTime+" MST")))
+		for _, w := range named.Of[name] {
+			for _, c := range p.reasonsOf(w) {
+				line("  " + string(c.reason) + ": " + c.why)
+			}
 		}
-		l.writeRows(line, all)
+		p.sumUp(line, all, private)
 	}
 }
 
-// writeRows sums up what a piece changes, and shows the first rows of the kept side that are in its way.
-func (l *List) writeRows(line func(string), held []Held) {
+// sumUp says what a piece changes, and shows the first rows of the kept side that are in its way.
+func (p *Plan) sumUp(line func(string), held []*entry, private bool) {
 	const mostKept = 3
-	var changes lists.Groups[string, HeldRow]
-	var kept []HeldRow
-	for _, h := range held {
-		for _, r := range h.Rows {
-			changes.Add(string(r.Operation)+" "+r.Table, r)
+	var changes lists.Groups[string, *row]
+	var kept []*row
+	for _, e := range held {
+		for _, r := range e.rows {
+			changes.Add(r.action(), r)
 		}
-		kept = append(kept, h.KeptRows...)
+		kept = append(kept, p.keptRows(e)...)
 	}
 	for _, change := range changes.Keys {
 		rows := changes.Of[change]
@@ -194,20 +244,25 @@ func (l *List) writeRows(line func(string), held []Held) {
 		if len(rows) > 1 {
 			count += " (all are in held-back.json), the first"
 		}
-		line("  " + change + ", " + count + rows[0].values())
+		line("  " + change + ", " + count + rows[0].listed(private).values())
 	}
 	for _, r := range kept[:min(len(kept), mostKept)] {
-		line("  on " + l.Kept.Node + ": " + string(r.Operation) + " " + r.Table + r.values())
+		line("  on " + p.Kept.Node + ": " + r.action() + r.listed(private).values())
 	}
-	if changes.Keys == nil && held[0].Statements != nil {
-		line("  statement: " + model.Printable(held[0].Statements[0], longestLine))
+	if changes.Keys != nil {
+		return
+	}
+	if statements := held[0].shownStatements(private); statements != nil {
+		line("  statement: " + model.Printable(statements[0], longestLine))
 	}
 }
+
+func (r *row) action() string { return string(r.change.Operation) + " " + r.change.Table.String() }
 
 // longestLine bounds the values of a row. The JSON has all.
 const longestLine = 160
 
-func (r *HeldRow) values() string {
+func (r HeldRow) values() string {
 	const longest = 40
 	var out strings.Builder
 	for _, name := range r.columns {

@@ -2,9 +2,11 @@ package salvage
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 	"unicode/utf8"
+	"unique"
 
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
@@ -32,6 +34,49 @@ type mention struct {
 	gone       []*id  // the rows with this value that the other side has removed
 }
 
+// match is what a row keeps of a mention that equals some ids. Rows have many, so it is a third of the size.
+type match struct {
+	place         unique.Handle[place]
+	ids           []*id // the new ones, and then those that are gone
+	made          int32 // how many are new
+	start, end    int32
+	before, rigid bool
+}
+
+//nolint:gosec // a write-set is smaller than 2 GiB
+func (m *mention) match() match {
+	return match{
+		place: unique.Make(m.place), ids: slices.Concat(m.ids, m.gone), made: int32(len(m.ids)),
+		start: int32(m.start), end: int32(m.end), before: m.before, rigid: m.rigid,
+	}
+}
+
+// mentions yields those that equal some ids. Each is valid until the next.
+func (r *row) mentions() iter.Seq[*mention] { return r.mentionsIn(nil) }
+
+// mentionsIn does so for one column, or with nil for all.
+func (r *row) mentionsIn(c *Column) iter.Seq[*mention] {
+	return func(yield func(*mention) bool) {
+		var m mention
+		for _, kept := range r.matches {
+			at := kept.place.Value()
+			if c != nil && c != at.column {
+				continue
+			}
+			if at.column != m.column || kept.before != m.before {
+				m.text = at.column.text(r.at(r.image(kept.before), at.column.index))
+			}
+			m = mention{
+				place: at, value: kept.ids[0].value, text: m.text, start: int(kept.start), end: int(kept.end),
+				before: kept.before, rigid: kept.rigid, ids: kept.ids[:kept.made], gone: kept.ids[kept.made:],
+			}
+			if !yield(&m) {
+				return
+			}
+		}
+	}
+}
+
 var (
 	// digits matches words that have some, and whole dates, times, fractions and lengths of PHP's serialize.
 	digits = lazy.Regexp(`\d{4}-\d\d-\d\d(T\d\d)?|\d\d:\d\d(:\d\d)?\b|\d+(\.\d+)+|\b[saO]:\d+:|` +
@@ -44,9 +89,9 @@ var (
 )
 
 // eachMention leaves out fractions, times, ENUMs, generated columns, and numbers within binary data.
-func (r *row) eachMention(image []writeset.Value, each func(mention)) {
-	for i, v := range image {
-		c := r.table.Columns[i]
+func (r *row) eachMention(image writeset.Image, each func(mention)) {
+	for i := range image {
+		c, v := r.table.Columns[i], r.at(image, i)
 		mayRefer := c.integer || c.class == writeset.String || c.parent != nil
 		if !mayRefer || c.generated() || len(v.Data) == 0 {
 			continue
@@ -63,11 +108,11 @@ func (r *row) eachMention(image []writeset.Value, each func(mention)) {
 	}
 }
 
-func (r *row) placeOf(c *Column, image []writeset.Value) place {
+func (r *row) placeOf(c *Column, image writeset.Image) place {
 	if c.kind == nil {
 		return place{column: c}
 	}
-	return place{column: c, kind: *cmp.Or(c.kind.shown(image[c.kind.index]), new(string))}
+	return place{column: c, kind: *cmp.Or(c.kind.shown(r.at(image, c.kind.index)), new(string))}
 }
 
 func (c *Column) isText(value string) bool {

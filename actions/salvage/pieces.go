@@ -70,8 +70,7 @@ func (p *Plan) linkKeys(g graph, rows []*row) {
 
 // linksOf returns the links of a change to the new rows that it refers to or alters.
 func (p *Plan) linksOf(r *row) (links []link) {
-	for i := range r.mentions {
-		m := &r.mentions[i]
+	for m := range r.mentions() {
 		if !m.written(r) && p.moving(r, m) == nil {
 			continue
 		}
@@ -118,7 +117,7 @@ func (p *Plan) linkParents(g graph, rows []*row) {
 		}
 		g.need(l.parent.entry, l.child.entry)
 		if l.parent.entry.run != l.child.entry.run {
-			p.guesses = append(p.guesses, assumption{separate, selector{table: l.child.table}, notRequest, l.parent.entry})
+			p.assume(separate, selector{table: l.child.table}, notRequest, l.parent.entry)
 		}
 	}
 }
@@ -127,8 +126,8 @@ func (p *Plan) linkParents(g graph, rows []*row) {
 // a row that the kept side has made.
 func (p *Plan) linkUnexplained(g graph, rows []*row) {
 	for _, r := range rows {
-		for i := range r.mentions {
-			if m := &r.mentions[i]; m.written(r) {
+		for m := range r.mentions() {
+			if m.written(r) {
 				for _, d := range p.unexplained(r, m) {
 					g.need(r.entry, d.row.entry)
 				}

@@ -122,7 +122,7 @@ func (s *Study) tableCause(r *row) cause {
 		return because(Unsupported, "% is not a plain InnoDB table")
 	case d.identity() == nil && r.Before != nil:
 		return because(NoKey, "% has no primary key, so the row cannot be found")
-	case d.lacksValues(r.Before) || d.lacksValues(r.After):
+	case r.lacksValues(r.Before) || r.lacksValues(r.After):
 		return because(Unsupported, "% has a compressed column, or binlog_row_image was not FULL")
 	case r.size() > largestRow:
 		return because(Unsupported, "a row of % is too large for one statement")
@@ -135,18 +135,18 @@ func (s *Study) tableCause(r *row) cause {
 }
 
 func (r *row) size() (bytes int) {
-	for _, image := range [][]writeset.Value{r.Before, r.After} {
-		for _, v := range image {
-			bytes += len(v.Data)
+	for _, image := range []writeset.Image{r.Before, r.After} {
+		for i := range image {
+			bytes += len(r.at(image, i).Data)
 		}
 	}
 	return bytes
 }
 
 // lacksValues disregards generated columns, which newer servers leave out.
-func (d *Definition) lacksValues(image []writeset.Value) bool {
-	for i, v := range image {
-		if (v.Absent || v.Class() == writeset.Opaque) && !d.Columns[i].generated() {
+func (r *row) lacksValues(image writeset.Image) bool {
+	for i := range image {
+		if v := r.at(image, i); (v.Absent || v.Class() == writeset.Opaque) && !r.table.Columns[i].generated() {
 			return true
 		}
 	}

@@ -94,10 +94,10 @@ func (a *drawnApplication) fits() map[string]Fit {
 // pointsRight reports whether a value of a restored row would point at the row that it meant.
 // table is "" for a quantity.
 func (p *Plan) pointsRight(r *row, c *Column, table string) bool {
-	value := c.text(r.After[c.index])
+	value := c.text(r.at(r.After, c.index))
 	var moving []*id
-	for i := range r.mentions {
-		if m := &r.mentions[i]; m.column == c && !m.before {
+	for m := range r.mentions() {
+		if m.column == c && !m.before {
 			moving = p.moving(r, m)
 		}
 	}

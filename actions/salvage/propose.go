@@ -276,7 +276,7 @@ func (p *Proposal) content(r *row) family {
 	for _, c := range r.table.Columns {
 		mayDiffer := p.Rules.has(add, r, c) || p.Rules.has(skip, r, c)
 		if !c.automatic() && !mayDiffer {
-			values = append(values, string(r.After[c.index].Data))
+			values = append(values, string(r.at(r.After, c.index).Data))
 		}
 	}
 	return family{r.table, strings.Join(values, "\x00")}

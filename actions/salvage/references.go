@@ -128,8 +128,8 @@ func (d *doubts) add(at place) {
 func (p *Plan) doubtsOf(rows []*row) *doubts {
 	d := &doubts{needed: map[place]bool{}, rigid: map[place]bool{}}
 	for _, r := range rows {
-		for i := range r.mentions {
-			if m := &r.mentions[i]; m.written(r) && len(p.unexplained(r, m)) > 0 {
+		for m := range r.mentions() {
+			if m.written(r) && len(p.unexplained(r, m)) > 0 {
 				d.add(m.place)
 				d.needed[m.place], d.rigid[m.place] = true, d.rigid[m.place] || m.rigid
 			}

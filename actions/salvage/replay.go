@@ -13,16 +13,18 @@ import (
 // replay makes the statements for the rows of one piece.
 type replay struct {
 	*script
-	piece      *piece
-	statements []string
-	checked    map[string]bool
-	variables  map[*id]string // that hold the new values of ids
-	youngest   map[family]*id
-	named      int // variables so far
+	piece     *piece
+	add       func(statement string)
+	checked   map[string]bool
+	variables map[*id]string // that hold the new values of ids
+	youngest  map[family]*id
+	named     int // variables so far
 }
 
-func (s *script) replay(w *piece, rows []*row) []string {
-	p := &replay{script: s, piece: w, checked: map[string]bool{}, variables: map[*id]string{}, youngest: map[family]*id{}}
+func (s *script) replay(w *piece, rows []*row, add func(string)) {
+	p := &replay{
+		script: s, piece: w, add: add, checked: map[string]bool{}, variables: map[*id]string{}, youngest: map[family]*id{},
+	}
 	for _, r := range rows {
 		p.checkParents(r)
 		switch r.change.Operation {
@@ -35,10 +37,7 @@ func (s *script) replay(w *piece, rows []*row) []string {
 		}
 	}
 	p.checkChildren(rows)
-	return p.statements
 }
-
-func (p *replay) add(statement string) { p.statements = append(p.statements, statement) }
 
 func (p *replay) newVariable() string {
 	p.named++
@@ -67,7 +66,7 @@ func (p *replay) mapping(d *id) string {
 		p.ids, d.row.entry.ledgerID(), quote.Literal(d.column.table.String()), d.literal())
 }
 
-func (d *id) literal() string { return d.column.literal(d.row.After[d.column.index]) }
+func (d *id) literal() string { return d.column.literal(d.row.at(d.row.After, d.column.index)) }
 
 // current returns an expression for the value that an id has on the kept side.
 func (p *replay) current(d *id) string {
@@ -83,15 +82,10 @@ func (p *replay) current(d *id) string {
 
 // value returns an expression for a column, with the ids in it as they are now.
 func (p *replay) value(r *row, c *Column, before bool) string {
-	image := r.After
-	if before {
-		image = r.Before
-	}
 	var parts []string
 	text, done := "", 0
-	for i := range r.mentions {
-		m := &r.mentions[i]
-		if m.column != c || m.before != before || m.start < done {
+	for m := range r.mentionsIn(c) {
+		if m.before != before || m.start < done {
 			continue
 		}
 		ids := p.moving(r, m)
@@ -109,7 +103,7 @@ func (p *replay) value(r *row, c *Column, before bool) string {
 		text, done = m.text, m.end
 	}
 	if parts == nil {
-		return c.literal(image[c.index])
+		return c.literal(r.at(r.image(before), c.index))
 	}
 	return "CONCAT(" + strings.Join(append(parts, c.textLiteral(text[done:])), ", ") + ")"
 }
@@ -176,7 +170,9 @@ func (p *replay) update(r *row) {
 
 // leniently allows the empty ENUM value that a server without strict mode stores in place of a wrong one.
 func (r *row) leniently(statement string) string {
-	isEmpty := func(c *Column) bool { return strings.HasPrefix(c.Type, "enum") && c.text(r.After[c.index]) == "0" }
+	isEmpty := func(c *Column) bool {
+		return strings.HasPrefix(c.Type, "enum") && c.text(r.at(r.After, c.index)) == "0"
+	}
 	if !slices.ContainsFunc(r.table.Columns, isEmpty) {
 		return statement
 	}
@@ -214,7 +210,7 @@ func (p *replay) orMerge(r *row, d *id, insert string) string {
 		switch name := quote.Name(c.Name); {
 		case c.automatic(), c.generated(), p.rules.has(skip, r, c):
 		case p.rules.has(add, r, c):
-			sums = append(sums, name+" = "+name+" + "+c.literal(r.After[c.index]))
+			sums = append(sums, name+" = "+name+" + "+c.literal(r.at(r.After, c.index)))
 		case p.rules.has(merge, r, c):
 			terms = append(terms, name+" = "+p.value(r, c, false))
 		default:
@@ -287,8 +283,8 @@ func (p *replay) fresh(twins []*id) string {
 // checkParents does for the references of the rules what the server does for declared ones. It also makes sure that
 // no file with other rules has renumbered a row to which this one refers by its old id.
 func (p *replay) checkParents(r *row) {
-	for i := range r.mentions {
-		for _, d := range slices.Concat(p.numbered(r, &r.mentions[i]), p.unexplained(r, &r.mentions[i])) {
+	for m := range r.mentions() {
+		for _, d := range slices.Concat(p.numbered(r, m), p.unexplained(r, m)) {
 			if !p.moves[d] && p.pieceOf[d.row.entry.index] != p.piece {
 				p.checkOnce("NOT EXISTS (SELECT 1"+p.mapping(d)+")", "a row that it refers to has a new id: use the same rules")
 			}
@@ -303,7 +299,7 @@ func (p *replay) checkParents(r *row) {
 		parent := p.undeclaredParent(c)
 		if parent != nil && idIn(slices.Concat(p.lost.made[value], p.lost.removed[value]), parent) == nil {
 			// A value that the column has already, such as one for "nobody", makes nothing worse.
-			literal := c.literal(r.After[c.index])
+			literal := c.literal(r.at(r.After, c.index))
 			p.checkOnce(parent.has(literal)+" OR "+c.has(literal),
 				c.String()+" refers to a row of "+parent.table.Table+" that is gone")
 		}
@@ -341,7 +337,7 @@ func (p *replay) checkChildren(rows []*row) {
 	for _, r := range rows {
 		for i, c := range r.table.Columns {
 			if p.referrers[c] != nil && r.removes(i) && !p.lost.hasMade(r) {
-				removed.Add(c, c.literal(r.Before[i]))
+				removed.Add(c, c.literal(r.at(r.Before, i)))
 			}
 		}
 	}

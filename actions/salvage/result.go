@@ -2,8 +2,7 @@ package salvage
 
 import (
 	"bufio"
-	"encoding/json"
-	"errors"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,33 +22,52 @@ type Result struct {
 	Private  bool      // then there are only lists, without values
 }
 
-// Write overwrites nothing: a person may have edited an earlier result.
-func (r *Result) Write() error {
-	err := os.MkdirAll(r.Dir, 0o700)
+const rowsFile = "lost-rows.sql"
+
+// Begin writes the lost rows, before anything that could fail for lack of memory. It returns their path, or nothing if
+// the result is private.
+func (r *Result) Begin(s *Reading) (path string, err error) {
+	if err := os.MkdirAll(r.Dir, 0o700); err != nil || r.Private {
+		return "", err
+	}
+	return r.path(rowsFile), r.create(rowsFile, func(out *bufio.Writer) { s.writeRows(out, undecided) })
+}
+
+// Finish writes the other files, and replaces the lost rows in one step with the same rows and their fates.
+func (r *Result) Finish() (err error) {
 	write := func(name string, content func(*bufio.Writer)) {
-		var file *os.File
 		if err == nil {
-			file, err = os.OpenFile(r.path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-		}
-		if err == nil {
-			out := bufio.NewWriter(file)
-			content(out)
-			err = errors.Join(out.Flush(), file.Close())
+			err = r.create(name, content)
 		}
 	}
-	list := r.Plan.List(r.Private)
-	write("held-back.txt", list.WriteText)
-	write("held-back.json", func(out *bufio.Writer) {
-		_ = json.NewEncoder(out).Encode(list) //nolint:errchkjson // see Flush
-	})
-	if !r.Private {
-		write("lost-rows.sql", r.Plan.WriteRows)
-		write("restore.sql", r.Plan.WriteSQL)
-	}
+	write("held-back.txt", func(out *bufio.Writer) { r.Plan.writeText(out, r.Private) })
+	write("held-back.json", func(out *bufio.Writer) { r.Plan.writeJSON(out, r.Private) })
 	if r.Proposal != nil {
 		write("rules.toml", r.Proposal.Write)
 	}
-	return err
+	if r.Private {
+		return err
+	}
+	write("restore.sql", r.Plan.WriteSQL)
+	if write(rowsFile+".new", r.Plan.WriteRows); err != nil {
+		return err
+	}
+	return os.Rename(r.path(rowsFile+".new"), r.path(rowsFile))
+}
+
+// create overwrites nothing: a person may have edited an earlier result. It leaves no file that is cut off.
+func (r *Result) create(name string, content func(*bufio.Writer)) error {
+	file, err := os.OpenFile(r.path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	out := bufio.NewWriter(file)
+	content(out)
+	if err := cmp.Or(out.Flush(), file.Sync(), file.Close()); err != nil {
+		_ = os.Remove(file.Name()) // the first error says more
+		return err
+	}
+	return nil
 }
 
 func (r *Result) path(name string) string { return filepath.Join(r.Dir, name) }
@@ -73,7 +91,7 @@ func (r *Result) Report(width int) string {
 	if r.Private {
 		say(fits + ", but privacy mode writes no SQL.")
 	} else {
-		say("All lost rows: "+r.path("lost-rows.sql")+" loads them into the schema "+p.RowsSchema()+".",
+		say("All lost rows: "+r.path(rowsFile)+" loads them into the schema "+p.RowsSchema()+".",
 			fits+", in "+r.path("restore.sql")+".")
 	}
 	if skipped, _ := p.count(Skipped); skipped > 0 {

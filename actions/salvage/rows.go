@@ -34,28 +34,61 @@ const (
 )
 
 // RowsSchema is the same for the same transactions.
-func (s *Study) RowsSchema() string {
+func (s *Saved) RowsSchema() string {
 	sum := crc32.NewIEEE()
-	for _, e := range s.lost.entries {
-		_, _ = sum.Write([]byte(e.ledgerID()))
+	for _, t := range s.Lost.Transactions {
+		_, _ = sum.Write([]byte((&entry{Transaction: t}).ledgerID()))
 	}
 	return fmt.Sprintf("galeratop_lost_%08x", sum.Sum32())
 }
 
+// fate has the SQL values of _piece and _reason, and that of why.
+type fate struct{ columns, why string }
+
+// fateFinder is asked by the index of a transaction, and the order of one of its rows or else -1.
+type fateFinder func(index, order int) fate
+
+// undecided is for the time before there is a plan. An empty reason would say that a row is restored.
+func undecided(_, _ int) fate { return fate{"NULL, NULL", "NULL"} }
+
 // WriteRows writes SQL that loads all lost rows, with their fate. Errors are those of the writer's Flush.
 func (p *Plan) WriteRows(out *bufio.Writer) {
-	schema := p.RowsSchema()
-	_, _ = fmt.Fprintf(out, rowsPreamble, humanize.Count(len(p.lost.entries), "transaction"), quote.Name(schema))
-	var tables lists.Groups[*Definition, *row]
+	p.writeRows(out, func(index, order int) fate {
+		c := p.reasonOf(p.lost.entries[index])
+		if order >= 0 && p.leavesOut(p.lost.rows[order]) {
+			c.reason = Skipped
+		}
+		return fate{fmt.Sprintf("%d, '%s'", p.pieceOf[index].name(), c.reason), quote.Literal(c.why)}
+	})
+}
+
+// WriteRows does the same for transactions that were not lost, so that nothing is decided.
+func (s *Reading) WriteRows(out *bufio.Writer) {
+	s.writeRows(out, func(index, _ int) fate { return fate{fmt.Sprint(s.Lost.Transactions[index].Seqno, ", ''"), "''"} })
+}
+
+// batch is a change, with the index of its transaction and the order of its first row.
+type batch struct {
+	change       *writeset.Change
+	index, order int
+}
+
+// writeRows decodes one change at a time: once to find its table, and again when it is that table's turn.
+func (s *Reading) writeRows(out *bufio.Writer, fateOf fateFinder) {
+	schema, all, decode := s.RowsSchema(), s.Lost.Transactions, s.newDecoder()
+	_, _ = fmt.Fprintf(out, rowsPreamble, humanize.Count(len(all), "transaction"), quote.Name(schema))
+	var tables lists.Groups[*Definition, batch]
 	log := newLoader(out, quote.Name(schema, "transactions"),
 		"_number BIGINT PRIMARY KEY, "+fateColumns+", why TEXT, connection BIGINT UNSIGNED, statements LONGTEXT")
-	for i, e := range p.lost.entries {
-		c := p.reasonOf(e)
-		log.add(fmt.Sprintf("%d, %s, %s, %d, %s", i+1, p.fate(e, c.reason), quote.Literal(c.why), e.Client.Connection,
-			quote.Literal(excerpt(e.statements()))))
-		for _, r := range e.rows {
-			if !r.table.Sequence {
-				tables.Add(r.table, r)
+	order := 0
+	for index, t := range all {
+		f := fateOf(index, -1)
+		log.add(fmt.Sprintf("%d, %s, %s, %s, %d, %s", index+1, seqnoAndTime(t), f.columns, f.why, t.Client.Connection,
+			quote.Literal(excerpt(statementsOf(t)))))
+		for i := range t.Changes {
+			if rows, _ := decode.rows(&t.Changes[i]); len(rows) > 0 && !rows[0].table.Sequence {
+				tables.Add(rows[0].table, batch{&t.Changes[i], index, order})
+				order += len(rows)
 			}
 		}
 	}
@@ -63,34 +96,19 @@ func (p *Plan) WriteRows(out *bufio.Writer) {
 	used := map[string]bool{}
 	for _, d := range tables.Keys {
 		table := newLoader(out, quote.Name(schema, d.unusedName(used)), definitionOf(d.Columns))
-		for _, r := range tables.Of[d] {
-			reason := p.reasonOf(r.entry).reason
-			if p.leavesOut(r) {
-				reason = Skipped
-			}
-			for k, image := range [][]writeset.Value{r.Before, r.After} {
-				if image != nil {
-					table.add(fmt.Sprintf("%d, '%s', '%s', %s%s", r.order+1, []string{"before", "after"}[k],
-						r.change.Operation, p.fate(r.entry, reason), portableValues(d.Columns, image)))
-				}
+		for _, b := range tables.Of[d] {
+			rows, _ := decode.rows(b.change) // the plan holds back a transaction of which some are missing
+			for i, r := range rows {
+				r.order = b.order + i
+				table.addImages(r, seqnoAndTime(all[b.index])+", "+fateOf(b.index, r.order).columns)
 			}
 		}
 		table.end()
 	}
 }
 
-func (p *Plan) fate(e *entry, reason Reason) string {
-	at := e.At.UTC().Format(time.DateTime)
-	return fmt.Sprintf("%d, '%s', %d, '%s'", e.Seqno, at, p.pieceOf[e.index].name(), reason)
-}
-
-// WriteRows does the same for transactions that were not lost, so that nothing is decided.
-func (s *Study) WriteRows(out *bufio.Writer) {
-	p := &Plan{Study: s, causes: make([]cause, len(s.lost.entries))}
-	for _, e := range s.lost.entries {
-		p.pieceOf = append(p.pieceOf, &piece{entries: []*entry{e}})
-	}
-	p.WriteRows(out)
+func seqnoAndTime(t *writeset.Transaction) string {
+	return fmt.Sprintf("%d, '%s'", t.Seqno, t.At.UTC().Format(time.DateTime))
 }
 
 func excerpt(statements []string) string {
@@ -160,13 +178,13 @@ func definitionOf(columns []*Column) string {
 	return strings.Join(append(parts, "PRIMARY KEY (_row, _image)"), ",\n  ")
 }
 
-func portableValues(columns []*Column, image []writeset.Value) string {
+func (r *row) portableValues(image writeset.Image) string {
 	var out strings.Builder
-	for i, c := range columns {
-		switch v := image[i]; {
+	for i, c := range r.table.Columns {
+		switch v := r.at(image, i); {
 		case v.Absent || v.Null:
 			out.WriteString(", NULL")
-		case asText().MatchString(c.Type):
+		case !c.integer && asText().MatchString(c.Type):
 			out.WriteString(", " + quote.Literal(*c.shown(v)))
 		default:
 			out.WriteString(", " + c.literal(v))
@@ -175,9 +193,9 @@ func portableValues(columns []*Column, image []writeset.Value) string {
 	return out.String()
 }
 
-func (e *entry) statements() []string {
-	all := slices.Clone(e.Statements)
-	for _, c := range e.Changes {
+func statementsOf(t *writeset.Transaction) []string {
+	all := slices.Clone(t.Statements)
+	for _, c := range t.Changes {
 		all = append(all, cmp.Or(c.Statement, "(not recorded)"))
 	}
 	return slices.Compact(all)
@@ -193,6 +211,15 @@ type loader struct {
 func newLoader(out *bufio.Writer, table, columns string) *loader {
 	_, _ = fmt.Fprintf(out, "\nCREATE TABLE IF NOT EXISTS %s (\n  %s\n) ENGINE = InnoDB;\n", table, columns)
 	return &loader{out: out, table: table}
+}
+
+func (l *loader) addImages(r *row, fate string) {
+	for k, image := range []writeset.Image{r.Before, r.After} {
+		if image != nil {
+			l.add(fmt.Sprintf("%d, '%s', '%s', %s%s", r.order+1, []string{"before", "after"}[k], r.change.Operation, fate,
+				r.portableValues(image)))
+		}
+	}
 }
 
 func (l *loader) add(values string) {

@@ -60,7 +60,7 @@ type selector struct {
 var selectorText = lazy.Regexp(`^(.+?)(?: as (.+?))?(?: where (.+?) ?= ?(.*))?$`)
 
 // ParseRules checks each name against the tables. Its errors name the line or the key.
-func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
+func (s *Reading) ParseRules(text []byte) (rules Rules, err error) {
 	if text, err = textfile.Text(text); err != nil {
 		return nil, fmt.Errorf("it %w; save it as UTF-8", err)
 	}
@@ -88,7 +88,7 @@ func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
 	return rules, nil
 }
 
-func (s *Study) parseRule(a action, name writeset.Name, texts []string) (*rule, error) {
+func (s *Reading) parseRule(a action, name writeset.Name, texts []string) (*rule, error) {
 	if !slices.Contains(ruleActions, a) {
 		return nil, errors.New("there is no such rule: use renumber, refer, merge, add, skip, ignore or separate")
 	}
@@ -124,7 +124,7 @@ func (s *Study) parseRule(a action, name writeset.Name, texts []string) (*rule, 
 	return r, nil
 }
 
-func (s *Study) unknownTable(name writeset.Name) error {
+func (s *Reading) unknownTable(name writeset.Name) error {
 	known := make([]string, len(s.Tables))
 	for i, d := range s.Tables {
 		known[i] = d.String()
@@ -135,7 +135,7 @@ func (s *Study) unknownTable(name writeset.Name) error {
 	return fmt.Errorf("there is no table %s among those whose definitions were read", name)
 }
 
-func (s *Study) parseSelector(r *rule, text string) (chosen selector, err error) {
+func (s *Reading) parseSelector(r *rule, text string) (chosen selector, err error) {
 	parts := selectorText().FindStringSubmatch(text)
 	if r.table.column(text) != nil || s.columnNamed(r.table.Schema, text) != nil {
 		parts = []string{text, text, "", "", ""} // its name may have those words
@@ -176,7 +176,7 @@ func (a action) check(c *Column) error {
 }
 
 // columnNamed takes TABLE.COLUMN, or SCHEMA.TABLE.COLUMN.
-func (s *Study) columnNamed(schema, name string) *Column {
+func (s *Reading) columnNamed(schema, name string) *Column {
 	for _, d := range s.Tables {
 		full := name
 		if d.Schema == schema && strings.HasPrefix(name, d.Table+".") {
@@ -196,7 +196,7 @@ func (s *selector) hasRow(r *row) bool {
 	if r.last() == nil {
 		return false // asked of the table as a whole
 	}
-	value := *cmp.Or(s.where.shown(r.last()[s.where.index]), new(string))
+	value := *cmp.Or(s.where.shown(r.at(r.last(), s.where.index)), new(string))
 	if start, open := strings.CutSuffix(s.value, "*"); open {
 		return strings.HasPrefix(value, start)
 	}

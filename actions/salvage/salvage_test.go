@@ -132,16 +132,21 @@ func TestAGapHoldsBackWhatFollowsItAndWhatItMayComplete(t *testing.T) {
 func TestAPrivateListHasNoValues(t *testing.T) {
 	s, _ := stored(t)
 	for _, private := range []bool{false, true} {
-		text, err := json.Marshal(planOf(s, false).List(private))
-		if err != nil || regexp.MustCompile(`Bob|500|user late`).Match(text) == private {
-			t.Errorf("%v: %s", err, text)
+		text := []byte(written(func(out *bufio.Writer) { planOf(s, false).writeJSON(out, private) }))
+		if !json.Valid(text) || regexp.MustCompile(`Bob|500|user late`).Match(text) == private {
+			t.Errorf("%s", text)
 		}
 	}
 }
 
 func TestAConflictIsListedWithTheRowOfTheKeptSide(t *testing.T) {
 	s, _ := stored(t)
-	for _, h := range planOf(s, false).List(false).Held {
+	var list List
+	text := written(func(out *bufio.Writer) { planOf(s, false).writeJSON(out, false) })
+	if err := json.Unmarshal([]byte(text), &list); err != nil || len(list.Held) == 0 {
+		t.Fatal(err, text)
+	}
+	for _, h := range list.Held {
 		if h.Reason == Conflict && (len(h.KeptRows) == 0 || len(h.KeptRows[0].Before)+len(h.KeptRows[0].After) == 0) {
 			t.Errorf("%+v", h)
 		}

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/statefile"
 )
 
@@ -136,7 +136,7 @@ func LossesIn(path string) []string {
 	defer func() { _ = file.Close() }() // it was only read
 	var head Saved
 	if plain, err := gzip.NewReader(file); err == nil {
-		_ = json.NewDecoder(plain).Decode(&head) // Open says what is wrong with it
+		_ = newRecords(plain).Decode(&head) // Open says what is wrong with it
 	}
 	return head.Losses
 }
@@ -154,7 +154,7 @@ func Load(file io.Reader) (*Saved, error) {
 	if err != nil {
 		return nil, foreign
 	}
-	s, in := &Saved{}, json.NewDecoder(plain)
+	s, in := &Saved{}, newRecords(plain)
 	err = in.Decode(s)
 	switch {
 	case s.Format == format && s.Version > version:
@@ -166,7 +166,10 @@ func Load(file io.Reader) (*Saved, error) {
 		err = s.loadTransactions(in)
 	}
 	if err == nil {
-		_, err = io.Copy(io.Discard, plain) // the checksum comes last
+		_, err = io.Copy(io.Discard, in) // the checksum comes last
+	}
+	if _, tooLarge := errors.AsType[*bounded.TooLargeError](err); tooLarge {
+		return nil, fmt.Errorf("recover has not saved it like this: unpacked, a part of it is %w", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("it is damaged or cut off, so copy it again: %w", err)
@@ -174,18 +177,15 @@ func Load(file io.Reader) (*Saved, error) {
 	return s, nil
 }
 
-func (s *Saved) loadTransactions(in *json.Decoder) error {
+func (s *Saved) loadTransactions(in *records) error {
 	if slices.ContainsFunc(s.Tables, (*Definition).damaged) {
 		return errors.New("the definition of a table is incomplete")
 	}
 	for i, side := range []*sides.Side{s.Lost, s.Kept} {
 		for range s.Counts[i] {
-			t := &writeset.Transaction{}
-			if err := in.Decode(t); err != nil {
+			t, err := in.transaction()
+			if err != nil {
 				return err
-			}
-			if slices.ContainsFunc(t.Changes, func(c writeset.Change) bool { return c.Table == nil }) {
-				return errors.New("a change has no table")
 			}
 			side.Transactions = append(side.Transactions, t)
 		}

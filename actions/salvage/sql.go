@@ -58,6 +58,7 @@ const (
   END;
   IF %s THEN
 `
+	blockEnd                    = "  END IF;\nEND//\n"
 	blockStatements, blockBytes = 200, 512 << 10
 )
 
@@ -129,7 +130,7 @@ func (p *Plan) WriteSQL(out *bufio.Writer) {
 	_, _ = out.WriteString("END//\n")
 	for _, w := range p.pieces {
 		if w.blamed == nil {
-			writeBlocks(out, w, s.statementsOf(w))
+			s.writePiece(out, w)
 		}
 	}
 	all := fmt.Sprint("@restored + @restored_before = ", count)
@@ -157,7 +158,8 @@ func (p *Plan) raiseSequences() []string {
 	for _, e := range p.lost.entries {
 		for _, r := range e.rows {
 			if r.table.Sequence && r.After != nil {
-				statements[r.name()] = "DO SETVAL(" + r.name() + ", " + r.table.Columns[0].literal(r.After[0]) + ", FALSE)"
+				next := r.table.Columns[0].literal(r.at(r.After, 0))
+				statements[r.name()] = "DO SETVAL(" + r.name() + ", " + next + ", FALSE)"
 			}
 		}
 	}
@@ -180,10 +182,11 @@ func (s *script) makeGuards() (statements []string) {
 	return statements
 }
 
-// statementsOf returns those of a piece, from the start of its transaction to the commit.
-func (s *script) statementsOf(w *piece) []string {
+// writePiece writes it from the start of its transaction to the commit.
+func (s *script) writePiece(out *bufio.Writer, w *piece) {
 	const listed = 100
-	all, ledgerIDs := []string{"ROLLBACK; START TRANSACTION; SET @had = 0"}, make([]string, 0, len(w.entries))
+	b, ledgerIDs := beginBlocks(out, w), make([]string, 0, len(w.entries))
+	b.add("ROLLBACK; START TRANSACTION; SET @had = 0")
 	var guards []string
 	var rows []*row
 	for _, e := range w.entries {
@@ -191,44 +194,50 @@ func (s *script) statementsOf(w *piece) []string {
 	}
 	rows = slices.DeleteFunc(rows, s.leavesOut)
 	for some := range slices.Chunk(ledgerIDs, listed) {
-		all = append(all, "SET @had = @had + (SELECT COUNT(*) FROM "+s.ledger+" WHERE id IN ("+strings.Join(some, ", ")+"))")
+		b.add("SET @had = @had + (SELECT COUNT(*) FROM " + s.ledger + " WHERE id IN (" + strings.Join(some, ", ") + "))")
 	}
-	all = append(all, "IF @had = "+strconv.Itoa(len(ledgerIDs))+" THEN SIGNAL SQLSTATE '45001'; END IF",
-		check("@had = 0", "another file has restored a part of it"))
+	b.add("IF @had = " + strconv.Itoa(len(ledgerIDs)) + " THEN SIGNAL SQLSTATE '45001'; END IF")
+	b.add(check("@had = 0", "another file has restored a part of it"))
 	for some := range slices.Chunk(ledgerIDs, listed) {
-		all = append(all, "INSERT INTO "+s.ledger+" VALUES ("+strings.Join(some, "), (")+")")
+		b.add("INSERT INTO " + s.ledger + " VALUES (" + strings.Join(some, "), (") + ")")
 	}
 	for _, r := range rows {
 		guards = lists.AppendNew(guards, s.guards[use{r.table, r.change.Operation}])
 	}
 	if len(guards) > 0 {
-		all = append(all, check(strings.Join(guards, " AND "), "a table was altered, or has a trigger"))
+		b.add(check(strings.Join(guards, " AND "), "a table was altered, or has a trigger"))
 	}
 	for _, needed := range w.needs {
-		all = append(all, check("EXISTS (SELECT 1 FROM "+s.ledger+" WHERE id = "+needed.ledgerID()+")",
+		b.add(check("EXISTS (SELECT 1 FROM "+s.ledger+" WHERE id = "+needed.ledgerID()+")",
 			fmt.Sprint("it needs piece ", s.pieceOf[needed.index].name())))
 	}
-	return slices.Concat(all, s.replay(w, rows), []string{"COMMIT; SET @restored = @restored + 1"})
+	s.replay(w, rows, b.add)
+	b.add("COMMIT; SET @restored = @restored + 1")
+	_, _ = out.WriteString(blockEnd)
 }
 
-func writeBlocks(out *bufio.Writer, w *piece, statements []string) {
-	first := w.entries[0]
+// blocks writes the statements of a piece as they come, since one piece can have all the rows.
+type blocks struct {
+	out          *bufio.Writer
+	piece        *piece
+	ended        int
+	count, bytes int // in the open block
+}
+
+func beginBlocks(out *bufio.Writer, w *piece) *blocks {
 	_, _ = fmt.Fprintf(out, "\n-- piece %d: %s, %s\n", w.name(), humanize.Count(len(w.entries), "transaction"),
-		first.At.UTC().Format(time.DateTime+" MST"))
-	for block, condition := 1, "@ready"; len(statements) > 0; block++ {
-		count, bytes := 1, len(statements[0])
-		for count < min(len(statements), blockStatements) && bytes+len(statements[count]) < blockBytes {
-			count, bytes = count+1, bytes+len(statements[count])
-		}
-		_, _ = fmt.Fprintf(out, blockStart, w.name(), condition)
-		for _, statement := range statements[:count] {
-			_, _ = out.WriteString("    " + statement + ";\n")
-		}
-		if statements = statements[count:]; len(statements) > 0 {
-			step := fmt.Sprintf("@step = '%d.%d'", first.index, block)
-			_, _ = out.WriteString("    SET " + step + ";\n")
-			condition = step + " AND @@in_transaction"
-		}
-		_, _ = out.WriteString("  END IF;\nEND//\n")
+		w.entries[0].At.UTC().Format(time.DateTime+" MST"))
+	_, _ = fmt.Fprintf(out, blockStart, w.name(), "@ready")
+	return &blocks{out: out, piece: w}
+}
+
+func (b *blocks) add(statement string) {
+	if b.count >= blockStatements || (b.count > 0 && b.bytes+len(statement) >= blockBytes) {
+		b.ended, b.count, b.bytes = b.ended+1, 0, 0
+		step := fmt.Sprintf("@step = '%d.%d'", b.piece.entries[0].index, b.ended)
+		_, _ = fmt.Fprintf(b.out, "    SET %s;\n"+blockEnd, step)
+		_, _ = fmt.Fprintf(b.out, blockStart, b.piece.name(), step+" AND @@in_transaction")
 	}
+	_, _ = b.out.WriteString("    " + statement + ";\n")
+	b.count, b.bytes = b.count+1, b.bytes+len(statement)
 }

@@ -20,7 +20,8 @@ func TestAStatementChangesTheTablesThatItNames(t *testing.T) {
 		"DROP DATABASE IF EXISTS shop":                                true,
 		"DROP DATABASE orders":                                        false,
 	} {
-		s := &Study{tables: map[writeset.Name]*Definition{orders: nil}, altered: map[writeset.Name]bool{}}
+		reading := &Reading{tables: map[writeset.Name]*Definition{orders: nil}}
+		s := &Study{Reading: reading, altered: map[writeset.Name]bool{}}
 		if s.noteStatements(&writeset.Transaction{Statements: []string{text}}); s.altered[orders] != want {
 			t.Errorf("%s: changed is %v", text, !want)
 		}

@@ -12,11 +12,26 @@ import (
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
+// Reading is the saved sides with their tables. It takes no memory for rows, whatever their number.
+type Reading struct {
+	*Saved
+	tables map[writeset.Name]*Definition
+}
+
+// NewReading finds out how the tables are related.
+func NewReading(saved *Saved) *Reading {
+	r := &Reading{Saved: saved, tables: map[writeset.Name]*Definition{}}
+	for _, d := range saved.Tables {
+		r.tables[d.Name] = d
+	}
+	relate(saved.Tables, r.tables)
+	return r
+}
+
 // Study is what can be known of both sides without any rules.
 type Study struct {
-	*Saved
+	*Reading
 	lost, kept *side
-	tables     map[writeset.Name]*Definition
 	altered    map[writeset.Name]bool
 	evidence   evidence
 	counters   map[place]bool // whose values number other rows
@@ -50,21 +65,17 @@ type span struct {
 	first, last int64
 }
 
-// NewStudy decodes both sides, and finds out what refers to what.
+// NewStudy decodes both sides, and finds out what refers to what. Reading.Memory says what that takes.
 func NewStudy(saved *Saved) *Study {
-	s := &Study{
-		Saved: saved, tables: map[writeset.Name]*Definition{}, altered: map[writeset.Name]bool{}, evidence: evidence{},
-	}
-	for _, d := range saved.Tables {
-		s.tables[d.Name] = d
-	}
-	relate(saved.Tables, s.tables)
-	for _, t := range slices.Concat(saved.Kept.Transactions, saved.Lost.Transactions) {
+	s := &Study{Reading: NewReading(saved), altered: map[writeset.Name]bool{}, evidence: evidence{}}
+	for _, t := range slices.Concat(s.Kept.Transactions, s.Lost.Transactions) {
 		s.noteStatements(t)
 	}
-	s.lost, s.kept = newSide(decode(saved.Lost.Transactions, s.tables)), newSide(decode(saved.Kept.Transactions, s.tables))
-	s.evidence.collect(s.lost, s.kept)
-	s.evidence.collect(s.kept, s.lost)
+	s.lost = newSide(s.newDecoder().entries(s.Lost.Transactions))
+	s.kept = newSide(s.newDecoder().entries(s.Kept.Transactions))
+	s.evidence.collect(s.lost, s.kept, func(m *mention) bool { return len(m.ids)+len(m.gone) > 0 })
+	// Of the kept side's references, only those to removed rows decide anything.
+	s.evidence.collect(s.kept, s.lost, func(m *mention) bool { return len(m.gone) > 0 })
 	s.evidence.judge()
 	for _, r := range s.lost.rows {
 		r.entry.run.builds = r.entry.run.builds || s.hasParentInRun(r)
@@ -104,6 +115,9 @@ func (s *Study) hasNoEffect(text string) bool {
 
 // findPassing finds the rows that the losing side has added and removed again, and that nothing else may refer to.
 func (s *Study) findPassing() {
+	if !slices.ContainsFunc(s.lost.rows, func(r *row) bool { return r.After == nil }) {
+		return
+	}
 	referred, lives := map[key]bool{}, map[key][]*row{}
 	for _, r := range s.lost.rows {
 		for _, k := range r.referredKeys() {
@@ -134,7 +148,7 @@ func (s *Study) findPassing() {
 // referredKeys returns the keys of all other new rows that a change may refer to.
 func (r *row) referredKeys() []key {
 	keys := r.parentKeys()
-	for _, m := range r.mentions {
+	for m := range r.mentions() {
 		for _, d := range m.ids {
 			if d.column != m.column && !m.column.automatic() {
 				keys = append(keys, d.row.keys...)
@@ -252,7 +266,7 @@ func (r *row) parentKeys() (keys []key) {
 }
 
 func (s *Study) hasParentInRun(r *row) bool {
-	for _, m := range r.mentions {
+	for m := range r.mentions() {
 		for _, d := range m.ids {
 			inRun := d.row != r && d.row.entry.run == r.entry.run && d.column != m.column
 			if inRun && s.evidence.belief(m.place, d.column) >= likely {

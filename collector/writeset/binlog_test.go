@@ -244,7 +244,7 @@ func TestLogsOfMariaDB(t *testing.T) {
 		t.Fatalf("%s in %s, not %s", got, r.Has, want)
 	}
 	rows, err := r.all[14].Changes[0].Rows()
-	if err != nil || rows[0].After[2].Text(false) != strings.Repeat("x", 500) {
+	if err != nil || r.all[14].Changes[0].Value(rows[0].After, 2).Text(false) != strings.Repeat("x", 500) {
 		t.Errorf("compressed rows: %v, %v", rows, err)
 	}
 	if got := r.all[15].Statements; !slices.Equal(got, []string{"alter table t add index(v)"}) {

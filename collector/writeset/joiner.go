@@ -40,13 +40,13 @@ func (j *joiner) failed(t *Transaction, marked bool) bool {
 		c := &t.Changes[i]
 		rows, _ := c.Rows() // the others prove nothing
 		for _, row := range rows {
-			before := versionOf(c.Table, row.Before)
+			before := versionOf(c.Table, c.Values(row.Before))
 			by, gone := j.replaced[before]
 			if byOther := gone && by != t.Origin; byOther && !exists[before] {
 				return true
 			}
 			exists[before] = false
-			exists[versionOf(c.Table, row.After)] = true
+			exists[versionOf(c.Table, c.Values(row.After))] = true
 		}
 	}
 	delete(exists, 0)
@@ -61,7 +61,7 @@ func (j *joiner) failed(t *Transaction, marked bool) bool {
 
 // versionOf returns 0 unless the image is a whole row.
 func versionOf(table *Table, image []Value) uint64 {
-	if image == nil || slices.ContainsFunc(image, func(v Value) bool { return v.Absent }) {
+	if len(image) == 0 || slices.ContainsFunc(image, func(v Value) bool { return v.Absent }) {
 		return 0
 	}
 	text := []byte(table.String())

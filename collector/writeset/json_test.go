@@ -6,7 +6,8 @@ import (
 )
 
 func TestBinaryJSONBecomesItsText(t *testing.T) {
-	rows, _ := collect().folder(t, "mysql").all[2].Changes[0].Rows()
+	c := collect().folder(t, "mysql").all[2].Changes[0]
+	rows, _ := c.Rows()
 	for i, want := range []string{
 		`{"a": [1, -2, 70000, -5000000000, 18446744073709551615, 1.5, 2.0, 1e+100, true, false, null], ` +
 			`"e": [], "o": {}, "é<": "x\"\n😀"}`,
@@ -16,7 +17,7 @@ func TestBinaryJSONBecomesItsText(t *testing.T) {
 		`[-12.340, "2026-01-02", "2026-01-02 03:04:05.678000", "-630:59:58.500000", "01:02:03.000000", ` +
 			`"base64:type15:yv4=", 65535]`,
 	} {
-		if v := rows[i].After[1]; v.Class() != JSON || v.Text(false) != want {
+		if v := c.Value(rows[i].After, 1); v.Class() != JSON || v.Text(false) != want {
 			t.Errorf("%s, not %s", v.Text(false), want)
 		}
 	}

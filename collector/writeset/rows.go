@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"math"
+	"slices"
 )
 
 // The types of columns in row events.
@@ -28,7 +30,13 @@ var layouts = [256]struct{ meta, size int }{
 }
 
 // Row is a row before and after its change. An insert has no Before, and a delete no After.
-type Row struct{ Before, After []Value }
+type Row struct{ Before, After Image }
+
+// Image has for each column where its value begins in the Data of the change. That is a twelfth of a decoded Value.
+type Image []int32
+
+// These stand in an Image for the values that have no data.
+const atNull, atAbsent = -1, -2
 
 // Value is one column of a row.
 type Value struct {
@@ -51,7 +59,7 @@ func (c *Change) Rows() (rows []Row, err error) {
 	return rows, err
 }
 
-func (c *Change) walk(withValues bool, each func(Row)) error {
+func (c *Change) walk(keep bool, each func(Row)) error {
 	in, width := &cursor{rest: c.Data}, (len(c.Table.Types)+7)/8
 	before := in.take(width)
 	after := before
@@ -61,10 +69,10 @@ func (c *Change) walk(withValues bool, each func(Row)) error {
 	for left := len(in.rest); left > 0; left = len(in.rest) {
 		var r Row
 		if c.Operation != Insert {
-			r.Before = c.Table.image(in, before, withValues)
+			r.Before = c.image(in, before, keep)
 		}
 		if c.Operation != Delete {
-			r.After = c.Table.image(in, after, withValues)
+			r.After = c.image(in, after, keep)
 		}
 		if in.failed || len(in.rest) == left {
 			return errors.New(c.Table.String() + " has a type of column that is not supported")
@@ -76,31 +84,60 @@ func (c *Change) walk(withValues bool, each func(Row)) error {
 
 func isSet(bitmap []byte, i int) bool { return i/8 < len(bitmap) && bitmap[i/8]&(1<<(i%8)) != 0 }
 
-func (t *Table) image(in *cursor, present []byte, withValues bool) (values []Value) {
+// Value returns one column of an image that Rows has given.
+func (c *Change) Value(image Image, column int) Value {
+	v, at := c.Table.blank(column), image[column]
+	if v.Null, v.Absent = at == atNull, at == atAbsent; at >= 0 {
+		in := cursor{rest: c.Data[at:]}
+		v.Data = in.take(v.size(&in))
+	}
+	return v
+}
+
+// Values returns all columns.
+func (c *Change) Values(image Image) []Value {
+	values := make([]Value, len(image))
+	for i := range values {
+		values[i] = c.Value(image, i)
+	}
+	return values
+}
+
+func (t *Table) blank(column int) Value {
+	v := Value{kind: t.Types[column], meta: int(t.Meta[column])}
+	if v.kind == typeString && (v.meta&0xff == typeEnum || v.meta&0xff == typeSet) {
+		v.kind = typeEnum
+	}
+	return v
+}
+
+func (c *Change) image(in *cursor, present []byte, keep bool) (image Image) {
 	count := 0
-	for i := range t.Types {
+	for i := range c.Table.Types {
 		if isSet(present, i) {
 			count++
 		}
 	}
 	nulls, next := in.take((count+7)/8), 0
-	for i, kind := range t.Types {
-		v := Value{kind: kind, meta: int(t.Meta[i]), Absent: !isSet(present, i)}
-		if kind == typeString && (v.meta&0xff == typeEnum || v.meta&0xff == typeSet) {
-			v.kind = typeEnum
-		}
-		if !v.Absent {
-			v.Null = isSet(nulls, next)
+	if keep {
+		image = slices.Grow(image, len(c.Table.Types))
+	}
+	for i := range c.Table.Types {
+		at := int32((len(c.Data) - len(in.rest)) & math.MaxInt32)
+		switch {
+		case !isSet(present, i):
+			at = atAbsent
+		case isSet(nulls, next):
+			at, next = atNull, next+1
+		default:
+			in.take(c.Table.blank(i).size(in))
 			next++
 		}
-		if !v.Absent && !v.Null {
-			v.Data = in.take(v.size(in))
-		}
-		if withValues {
-			values = append(values, v)
+		if keep {
+			image = append(image, at)
 		}
 	}
-	return values
+	return image
 }
 
 // size returns the bytes of the value that follows, or -1.

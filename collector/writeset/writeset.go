@@ -103,9 +103,13 @@ func (t *Transaction) Keep() *Transaction {
 	for _, text := range t.Statements {
 		kept.Statements = append(kept.Statements, sqltext.HideSecrets(text))
 	}
+	text, shown := "", ""
 	for i := range kept.Changes {
 		c := &kept.Changes[i]
-		c.Statement, c.Data = sqltext.HideSecrets(model.Printable(c.Statement, longest)), bytes.Clone(c.Data)
+		if c.Statement != text { // a statement with many rows has many changes, which share one copy
+			text, shown = c.Statement, sqltext.HideSecrets(model.Printable(c.Statement, longest))
+		}
+		c.Statement, c.Data = shown, bytes.Clone(c.Data)
 		if c.Table.Schema == "mysql" {
 			c.Statement, c.Data, kept.Undecoded = sqltext.MaskLiterals(c.Statement), nil, "it changes a system table"
 		}

@@ -29,7 +29,7 @@ func decodeFully(t *Transaction) {
 	for _, c := range t.Keep().Changes {
 		rows, _ := c.Rows()
 		for _, r := range rows {
-			for _, v := range slices.Concat(r.Before, r.After) {
+			for _, v := range slices.Concat(c.Values(r.Before), c.Values(r.After)) {
 				v.Text(false)
 			}
 		}

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
+	"math"
+	"runtime/debug"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
@@ -83,25 +86,48 @@ func runSalvage(
 	if o.dismiss {
 		return dismissLosses(ctx, std, res, sessions, f)
 	}
-	saved, err := readSaved(ctx, std, res, sessions, f, o)
-	if saved == nil {
+	// Go's own GOMEMLIMIT is how a person grants more memory.
+	memory := debug.SetMemoryLimit(-1)
+	defer debug.SetMemoryLimit(memory)
+	if memory == math.MaxInt64 {
+		memory = salvage.UsualMemory
+		debug.SetMemoryLimit(memory)
+	}
+	job, err := readSaved(ctx, std, res, sessions, f, o)
+	if job == nil {
 		return err
 	}
-	// The work takes no context, so an interrupt leaves it behind.
+	job.memory, job.result.Private = memory, res.private()
+	job.result.Dir = cmp.Or(o.output, time.Now().Format("salvage-20060102-150405"))
+	// Most of the work takes no context, so an interrupt leaves it behind.
 	done := make(chan error, 1)
-	safe.Go(func() { done <- writeSalvage(std, res, saved, o) })
+	safe.Go(func() { done <- job.run(ctx, std, o) })
 	select {
-	case err := <-done:
-		return err
+	case err = <-done:
 	case <-ctx.Done():
-		return fmt.Errorf("%w; delete the files that it has written, since they may be incomplete", context.Cause(ctx))
+		err = fmt.Errorf("%w; delete the files that may be incomplete", context.Cause(ctx))
 	}
+	if path := job.rows.Load(); err != nil && path != nil {
+		return fmt.Errorf("%w; %s is whole, with all lost rows that could be read", err, *path)
+	}
+	return err
 }
+
+// salvageJob turns what was saved into a result.
+type salvageJob struct {
+	saved  *salvage.Saved
+	dial   dialer // nil if no cluster is named
+	memory int64
+	result salvage.Result
+	rows   atomic.Pointer[string] // the path of the lost rows, once they are on disk
+}
+
+type dialer func(context.Context) (*db.Session, error)
 
 // readSaved returns nil without an error if nothing is left to do.
 func readSaved(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *salvageOptions,
-) (saved *salvage.Saved, err error) {
+) (_ *salvageJob, err error) {
 	var named []string
 	for o.lost == nil && len(f.Args) > 0 &&
 		namesFiles(res.env, &config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
@@ -123,34 +149,56 @@ func readSaved(
 	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
 		return nil, nil
 	}
-	if saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
+	job := &salvageJob{}
+	if job.saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
 		return nil, usage("%w", err)
 	}
 	if s != nil {
-		if err := defineFrom(ctx, t, s, saved); err != nil {
+		if job.dial, err = defineFrom(ctx, t, s, job.saved); err != nil {
 			return nil, err
 		}
 	}
-	return saved, nil
+	return job, nil
 }
 
-func writeSalvage(std *streams, res *resolver, saved *salvage.Saved, o *salvageOptions) error {
-	study := salvage.NewStudy(saved)
-	rules, err := readRules(study, o.rules)
+func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) error {
+	const unwritten = "%w; name a new folder with --output"
+	reading := salvage.NewReading(j.saved)
+	rules, err := readRules(reading, o.rules) // a mistake in them must not use up the folder
 	if err != nil {
 		return usage("--rules %s: %w", o.rules, err)
 	}
-	result := salvage.Result{
-		Dir:  cmp.Or(o.output, time.Now().Format("salvage-20060102-150405")),
-		Plan: study.NewPlan(rules, o.despiteGaps), Private: res.private(),
+	path, err := j.result.Begin(reading)
+	if err != nil {
+		return usage(unwritten, err)
 	}
-	if !result.Private && !saved.MySQL {
-		result.Proposal = study.Propose(o.despiteGaps, rules...)
+	if path != "" {
+		j.rows.Store(&path)
 	}
-	if err := result.Write(); err != nil {
-		return usage("%w; name a new folder with --output", err)
+	if need := reading.Memory(); need > j.memory {
+		if missing := j.saved.Lost.Missing(); missing != "" {
+			std.warn("lost, on " + j.saved.Lost.Node + ": " + missing)
+		}
+		return usage("too much for a restore.sql within %s of memory, and a part cannot be judged alone: run this again "+
+			"with GOMEMLIMIT=%[2]dGiB and a new --output, where %[2]d GiB are free", humanize.Bytes(j.memory), need>>30+1)
 	}
-	_, err = io.WriteString(std.out, result.Report(std.columns()))
+	study := salvage.NewStudy(j.saved)
+	if j.dial != nil {
+		session, err := j.dial(ctx)
+		if err != nil {
+			return err
+		}
+		study.TestGuesses(ctx, session)
+		session.Close()
+	}
+	if !j.result.Private && !j.saved.MySQL {
+		j.result.Proposal = study.Propose(o.despiteGaps, rules...)
+	}
+	j.result.Plan = study.NewPlan(rules, o.despiteGaps)
+	if err := j.result.Finish(); err != nil {
+		return usage(unwritten, err)
+	}
+	_, err = io.WriteString(std.out, j.result.Report(std.columns()))
 	return err
 }
 
@@ -158,15 +206,17 @@ func namesServers(f *config.Flags) bool {
 	return len(f.Args) > 0 || cmp.Or(f.Host, f.Kube, f.Socket) != ""
 }
 
-func readRules(study *salvage.Study, path string) (salvage.Rules, error) {
+const largestRules = 4 << 20
+
+func readRules(reading *salvage.Reading, path string) (salvage.Rules, error) {
 	if path == "" {
 		return nil, nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, largestRules)
 	if err != nil {
 		return nil, err
 	}
-	return study.ParseRules(text)
+	return reading.ParseRules(text)
 }
 
 // lostWrites starts from the first file that is named, or else from the newest open loss, or else from the newest file.
@@ -230,10 +280,12 @@ func defineTables(
 		return err
 	}
 	stop()
-	return defineFrom(ctx, t, s, saved)
+	_, err = defineFrom(ctx, t, s, saved)
+	return err
 }
 
-func defineFrom(ctx context.Context, t *config.Target, s *model.Snapshot, saved *salvage.Saved) error {
+// defineFrom returns the way to the node that it has asked.
+func defineFrom(ctx context.Context, t *config.Target, s *model.Snapshot, saved *salvage.Saved) (dialer, error) {
 	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool {
 		return n.Synced() && (saved.Kept.History == "" || n.Status().ClusterStateUUID == saved.Kept.History)
 	})
@@ -241,13 +293,15 @@ func defineFrom(ctx context.Context, t *config.Target, s *model.Snapshot, saved 
 		i = slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil })
 	}
 	if i < 0 {
-		return noAnswer("no Synced node has the history of %s, %s: is this the right cluster?", saved.Kept.Node,
+		return nil, noAnswer("no Synced node has the history of %s, %s: is this the right cluster?", saved.Kept.Node,
 			saved.Kept.History)
 	}
-	session, err := db.Dial(ctx, t.Driver, s.Nodes[i].Address, model.Num{})
+	address := s.Nodes[i].Address
+	dial := func(ctx context.Context) (*db.Session, error) { return db.Dial(ctx, t.Driver, address, model.Num{}) }
+	session, err := dial(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer session.Close()
-	return saved.Define(ctx, session)
+	return dial, saved.ReadTables(ctx, session)
 }

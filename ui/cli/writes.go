@@ -114,9 +114,9 @@ func printRows(
 		std.warn("the table is not known, so columns are numbered, ENUMs are positions, and large unsigned numbers " +
 			"are negative; name a server with --host")
 	}
-	out, study := bufio.NewWriter(std.out), salvage.NewStudy(saved)
-	study.WriteRows(out)
-	std.warn("this SQL loads into the schema " + study.RowsSchema() + "; rows that a foreign key changed are not in it")
+	out, reading := bufio.NewWriter(std.out), salvage.NewReading(saved)
+	reading.WriteRows(out)
+	std.warn("this SQL loads into the schema " + saved.RowsSchema() + "; rows that a foreign key changed are not in it")
 	return out.Flush()
 }
 

@@ -84,7 +84,7 @@ func TestRowsAgreeWithMariaDBBinlog(t *testing.T) {
 			for _, c := range transaction.Changes {
 				rows, err := c.Rows()
 				program.Must(t, err)
-				values = slices.Concat(values, rows[0].Before, rows[0].After)
+				values = slices.Concat(values, c.Values(rows[0].Before), c.Values(rows[0].After))
 			}
 		}
 		if len(values) != len(theirs) {
