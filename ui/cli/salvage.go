@@ -175,13 +175,16 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 	if path != "" {
 		j.rows.Store(&path)
 	}
-	if need := reading.Memory(); need > j.memory {
+	need := reading.Memory()
+	if need > j.memory {
 		if missing := j.saved.Lost.Missing(); missing != "" {
 			std.warn("lost, on " + j.saved.Lost.Node + ": " + missing)
 		}
 		return usage("too much for a restore.sql within %s of memory, and a part cannot be judged alone: run this again "+
 			"with GOMEMLIMIT=%[2]dGiB and a new --output, where %[2]d GiB are free", humanize.Bytes(j.memory), need>>30+1)
 	}
+	const program = 32 << 20
+	debug.SetMemoryLimit(min(need+need/8+program, j.memory)) // else garbage adds half as much again
 	study := salvage.NewStudy(j.saved)
 	if j.dial != nil {
 		session, err := j.dial(ctx)
