@@ -61,8 +61,11 @@ var selectorText = lazy.Regexp(`^(.+?)(?: as (.+?))?(?: where (.+?) ?= ?(.*))?$`
 
 // ParseRules checks each name against the tables. Its errors name the line or the key.
 func (s *Reading) ParseRules(text []byte) (rules Rules, err error) {
-	if text, err = textfile.Text(text); err != nil {
+	switch text, err = textfile.TOML(text); {
+	case errors.Is(err, textfile.ErrNUL):
 		return nil, fmt.Errorf("it %w; save it as UTF-8", err)
+	case err != nil:
+		return nil, fmt.Errorf("it %w", err)
 	}
 	var schemas map[string]map[action]map[string][]string
 	err = toml.NewDecoder(bytes.NewReader(text)).Decode(&schemas)

@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/textfile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
 )
@@ -209,13 +210,11 @@ func namesServers(f *config.Flags) bool {
 	return len(f.Args) > 0 || cmp.Or(f.Host, f.Kube, f.Socket) != ""
 }
 
-const largestRules = 4 << 20
-
 func readRules(reading *salvage.Reading, path string) (salvage.Rules, error) {
 	if path == "" {
 		return nil, nil
 	}
-	text, err := bounded.ReadFile(path, largestRules)
+	text, err := bounded.ReadFile(path, textfile.MaxTOML)
 	if err != nil {
 		return nil, err
 	}
