@@ -169,7 +169,8 @@ func decodeError(path string, data []byte, err error) error {
 	if len(key) == 0 {
 		key = keyAt(data, row)
 	}
-	if first := indexKeys(data).lines[strings.Join(key, keySep)]; first > 0 && first < row && strings.Contains(e.Error(), "already exists") {
+	first := indexKeys(data).lines[strings.Join(key, keySep)]
+	if first > 0 && first < row && strings.Contains(e.Error(), "already exists") {
 		what := "[" + strings.Join(key, ".") + "] is already in line " + strconv.Itoa(first)
 		return &Error{Where: at(path, row), What: what, Hint: "join the two sections, or rename one"}
 	}
