@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 )
 
-// maxExamples is how many differing rows per table are shown in detail. A further one is shown if it divides the servers
-// in a new way, since the examples decide which servers are named as wrong.
+// maxExamples is how many differing rows per table are shown in detail. A further one is shown if it divides the
+// servers in a new way, since the examples decide which servers are named as wrong.
 const maxExamples = 10
 
 func (w *tableRun) recordDifferences(ctx context.Context, suspects []*suspect) {
