@@ -18,7 +18,8 @@ var (
 
 // Memory estimates the heap that it takes to plan, with the sides themselves. It takes none to find that out.
 func (s *Reading) Memory() int64 {
-	return s.memoryOf(s.Lost, lostCosts) + s.memoryOf(s.Kept, keptCosts)
+	live := s.memoryOf(s.Lost, lostCosts) + s.memoryOf(s.Kept, keptCosts)
+	return live + live/3 // with less room for garbage, the collector takes most of the time
 }
 
 func (s *Reading) memoryOf(side *sides.Side, each costs) (bytes int64) {

@@ -184,7 +184,7 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 			"with GOMEMLIMIT=%[2]dGiB and a new --output, where %[2]d GiB are free", humanize.Bytes(j.memory), need>>30+1)
 	}
 	const program = 32 << 20
-	debug.SetMemoryLimit(min(need+need/8+program, j.memory)) // else garbage adds half as much again
+	debug.SetMemoryLimit(min(need+program, j.memory)) // else garbage adds more
 	study := salvage.NewStudy(j.saved)
 	if j.dial != nil {
 		session, err := j.dial(ctx)
