@@ -231,7 +231,7 @@ func (p *Plan) writeText(out *bufio.Writer, private bool) {
 func (p *Plan) sumUp(line func(string), held []*entry, private bool) {
 	const mostKept = 3
 	var changes lists.Groups[string, *row]
-	var kept []*row
+	kept := make([]*row, 0, len(held))
 	for _, e := range held {
 		for _, r := range e.rows {
 			changes.Add(r.action(), r)

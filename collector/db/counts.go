@@ -246,12 +246,7 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 	}
 	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
 	c.WriteSetBytes, c.TableChanges = growth(writeSets), growth(tableCommands...)
-	for _, name := range tableCommands {
-		if growth(name) > 0 {
-			c.TableChange = strings.ToUpper(strings.ReplaceAll(strings.TrimPrefix(name, commands), "_", " "))
-			break
-		}
-	}
+	c.TableChange = firstVerb(tableCommands, before, totals)
 	for name, total := range totals {
 		grown := total - before[name]
 		counter, counted := counters[name]
@@ -273,4 +268,14 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 	c.Of[model.CountRollbacks] = max(c.Of[model.CountRollbacks]-schemaChanges, 0)
 	c.Of[model.CountTemporaries] += schemaChanges // these too write rows that make no write-set
 	return c
+}
+
+// firstVerb returns the first of some commands that has run between two readings, as in DROP INDEX.
+func firstVerb(names []string, before, totals map[string]int64) string {
+	for _, name := range names {
+		if totals[name] > before[name] {
+			return strings.ToUpper(strings.ReplaceAll(strings.TrimPrefix(name, commands), "_", " "))
+		}
+	}
+	return ""
 }

@@ -215,8 +215,7 @@ func (m *migration) tryWrite(ctx context.Context, r *Result, t *table, change ro
 			continue
 		}
 		found, err := m.violated(ctx, c.table, c.table.now.Table, c.Risk)
-		numbered := c.Kind == ddl.Duplicates && len(c.Columns) == 1 && !slices.Contains(columns, t.now.Column(c.Columns[0]))
-		complete = complete && (err == nil || numbered || errors.Is(err, errNoQuery))
+		complete = complete && (err == nil || c.isNumbered(t, columns) || errors.Is(err, errNoQuery))
 		if !found {
 			continue
 		}
@@ -237,6 +236,11 @@ func (m *migration) tryWrite(ctx context.Context, r *Result, t *table, change ro
 type constraint struct {
 	ddl.Risk
 	table *table
+}
+
+// isNumbered reports whether the constraint is a key of one column that a write leaves to the server.
+func (c *constraint) isNumbered(t *table, written []*ddl.Column) bool {
+	return c.Kind == ddl.Duplicates && len(c.Columns) == 1 && !slices.Contains(written, t.now.Column(c.Columns[0]))
 }
 
 func (m *migration) constraints(ctx context.Context, r *Result, t *table, columns []*ddl.Column) (all []constraint) {

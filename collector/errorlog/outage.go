@@ -29,9 +29,7 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	}
 	if state == model.OutageRunning {
 		o.State, r = h.whileRunning(node, r, events, now)
-		if o.Ready = run.serves(); o.Ready {
-			o.Opened = run.opened
-		}
+		o.Ready, o.Opened = run.serves(), run.servesSince()
 	}
 	if o.State == model.OutageStuck && r.is("no-donor") && awaitsItsTurn(node, run, others, now) {
 		o.State, r = model.OutageRunning, Reason{}
@@ -242,4 +240,12 @@ func (h *Host) StoppedCleanly() bool {
 		}
 	}
 	return false
+}
+
+// servesSince returns zero if the run takes no clients, or if its log does not say since when.
+func (r *Run) servesSince() time.Time {
+	if !r.serves() {
+		return time.Time{}
+	}
+	return r.opened
 }

@@ -111,22 +111,20 @@ const rangeAttempts = 3
 // bisect compares a span, and notes the rows that differ. Where no key names them, it reads the span up to tries times
 // and, if it still differs, its halves.
 func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
-	var most int64
-	var where int
 	var sums []sum
 	for try := range tries {
 		if try > 0 {
 			backoff.Sleep(ctx, backoff.Range{First: 10 * time.Millisecond, Last: time.Second}.Delay(try))
 		}
 		var err error
-		var equal bool
 		switch sums, err = w.sums(ctx, w.t, s); {
 		case db.IsServerError(err, timeoutCodes...):
 			return w.shorten(ctx, s, tries)
 		case err != nil:
 			return err
 		}
-		if equal, most, where = compareSums(w.t.servers, sums); equal {
+		equal, most, _ := compareSums(w.t.servers, sums)
+		if equal {
 			w.count(most)
 			return nil
 		}
@@ -135,6 +133,12 @@ func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 			break // single rows and small tables are rechecked together with others
 		}
 	}
+	return w.narrowDown(ctx, s, sums)
+}
+
+// narrowDown notes the suspects in a span that differs.
+func (w *tableRun) narrowDown(ctx context.Context, s span, sums []sum) error {
+	_, most, where := compareSums(w.t.servers, sums)
 	if w.t.identity != nil {
 		parts, err := w.differingParts(ctx, s, most)
 		if err == nil {

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -26,7 +27,7 @@ func BenchmarkManyPools(b *testing.B) {
 			b.Run(fmt.Sprint(shape.name, "/", pools), func(b *testing.B) {
 				lb := byPort("lb", db1Writes)
 				for i := range pools {
-					servers := strings.ReplaceAll(shape.servers, "#", fmt.Sprint(i))
+					servers := strings.ReplaceAll(shape.servers, "#", strconv.Itoa(i))
 					lb.Backends = append(lb.Backends, poolOf(fmt.Sprint("p", i), model.PoolWrites, model.CheckPort, servers)...)
 				}
 				c, d, second := routingCase{balancers: both(lb), nodes: shape.nodes}, NewDiagnosis(), 10

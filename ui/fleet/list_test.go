@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"fmt"
+	"strconv"
 	"testing"
 
 	"github.com/galeratop/galeratop/ui/console"
@@ -9,7 +10,7 @@ import (
 
 func BenchmarkRefresh(b *testing.B) {
 	for _, n := range []int{100, 1000} {
-		b.Run(fmt.Sprint(n), func(b *testing.B) {
+		b.Run(strconv.Itoa(n), func(b *testing.B) {
 			clusters := make([]*Cluster, n)
 			for i := range clusters {
 				clusters[i] = &Cluster{Name: fmt.Sprint("c", i)}

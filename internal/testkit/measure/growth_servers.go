@@ -69,10 +69,11 @@ func locally(ctx context.Context, nodes []*cluster.Node, statements ...string) e
 // tables has the commands that look at a whole cluster.
 func (w *workshop) tables(ctx context.Context, scale int) ([]trial, error) {
 	const table = "CREATE TABLE IF NOT EXISTS s%d.t%d (id INT PRIMARY KEY, a INT, b INT, KEY (a), KEY (a, b))"
-	var statements []string
+	const perSchema = 25
+	statements := make([]string, 0, 4*scale*(1+perSchema))
 	for s := range 4 * scale {
 		statements = append(statements, fmt.Sprint("CREATE DATABASE IF NOT EXISTS s", s))
-		for t := range 25 {
+		for t := range perSchema {
 			statements = append(statements, fmt.Sprintf(table, s, t))
 		}
 	}
