@@ -21,7 +21,8 @@ func (w *workshop) on(name string, worstCode int, args ...string) trial {
 // percona is the command line of a tool of Percona's on the cluster.
 func (w *workshop) percona(tool string, flags ...string) []string {
 	host, port, _ := net.SplitHostPort(w.cluster.Addresses()[0])
-	return slices.Concat([]string{tool, "--no-version-check"}, flags, []string{"h=" + host + ",P=" + port + ",u=lab,p=lab"})
+	dsn := "h=" + host + ",P=" + port + ",u=lab,p=lab"
+	return slices.Concat([]string{tool, "--no-version-check"}, flags, []string{dsn})
 }
 
 // change runs statements on the first node, and waits until all have them.
