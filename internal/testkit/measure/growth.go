@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/creack/pty"
+
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -25,6 +27,7 @@ type trial struct {
 	peer []string
 	// worstCode is the highest exit code that still means a result. Codes above 0 are findings.
 	worstCode int
+	terminal  bool // the command needs one
 }
 
 // workshop makes the inputs of growth. Each maker is called with the small scale, and then with the large one.
@@ -92,7 +95,7 @@ func (w *workshop) compareScales(ctx context.Context, makeInput maker) error {
 		fmt.Printf("%-36s %6.2f %6.2f %6.1f %5.0f %5.0f %6.1f %6.2f %6.2f", t.name, small.cpu, large.cpu,
 			large.cpu/small.cpu, small.peakMB, large.peakMB, large.peakMB/small.peakMB, small.seconds, large.seconds)
 		if t.peer != nil {
-			fmt.Printf("  %.2f and %.2f times %s", peers[0][k].seconds/small.seconds, peers[1][k].seconds/large.seconds,
+			fmt.Printf("  %.3g and %.3g times %s", peers[0][k].seconds/small.seconds, peers[1][k].seconds/large.seconds,
 				t.peer[0])
 		}
 		fmt.Println()
@@ -101,12 +104,12 @@ func (w *workshop) compareScales(ctx context.Context, makeInput maker) error {
 }
 
 func (w *workshop) try(ctx context.Context, t trial) (own, peer expense, err error) {
-	own, err = w.expenseOf(ctx, t.worstCode, append([]string{w.binary}, t.args...))
+	own, err = w.expenseOf(ctx, t, append([]string{w.binary}, t.args...))
 	if err != nil || t.peer == nil {
 		return own, peer, err
 	}
 	const differs = 16 // pt-table-checksum
-	peer, err = w.expenseOf(ctx, differs, t.peer)
+	peer, err = w.expenseOf(ctx, trial{worstCode: differs}, t.peer)
 	return own, peer, err
 }
 
@@ -114,7 +117,7 @@ func (w *workshop) try(ctx context.Context, t trial) (own, peer expense, err err
 type expense struct{ seconds, cpu, peakMB float64 }
 
 // expenseOf asks GNU time for the memory, since the kernel counts that of this process for its direct children.
-func (w *workshop) expenseOf(ctx context.Context, worstCode int, argv []string) (c expense, err error) {
+func (w *workshop) expenseOf(ctx context.Context, t trial, argv []string) (c expense, err error) {
 	state, err := os.MkdirTemp(w.dir, "state")
 	if err != nil {
 		return c, err
@@ -123,8 +126,17 @@ func (w *workshop) expenseOf(ctx context.Context, worstCode int, argv []string) 
 	args := append([]string{"--quiet", "--format=%M", "--output=" + peak}, argv...)
 	cmd, stderr := exec.CommandContext(ctx, "time", args...), &strings.Builder{}
 	cmd.Dir, cmd.Env, cmd.Stderr = state, append(os.Environ(), "XDG_STATE_HOME="+state), stderr
+	if t.terminal {
+		screen, tty, err := pty.Open()
+		if err != nil {
+			return c, err
+		}
+		defer func() { _, _ = screen.Close(), tty.Close() }()
+		cmd.Stdin, cmd.Stdout = tty, tty
+		_, _ = screen.WriteString("q\n") // for any question
+	}
 	begin := time.Now()
-	if err := cmd.Run(); cmd.ProcessState == nil || cmd.ProcessState.ExitCode() > worstCode {
+	if err := cmd.Run(); cmd.ProcessState == nil || cmd.ProcessState.ExitCode() > t.worstCode {
 		return c, fmt.Errorf("%s: %w: %.500s", argv[0], err, stderr)
 	}
 	c.seconds, c.cpu = time.Since(begin).Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()

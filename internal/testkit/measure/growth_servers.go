@@ -82,15 +82,16 @@ func (w *workshop) tables(ctx context.Context, scale int) ([]trial, error) {
 	report.peer = w.percona("pt-duplicate-key-checker")
 	preflight := w.on("preflight, the same", 2, "preflight", "--defaults-file", last.DefaultsFile)
 	preflight.args = slices.DeleteFunc(preflight.args, func(arg string) bool { return arg == "--no-defaults" })
+	equal := w.on("equal, the same", 1, "equal")
+	equal.terminal = true
 	return []trial{
-		report, preflight,
+		report, preflight, equal,
 		w.on("check, the same", 2, "check"),
 		w.on("doctor, the same", 1, "doctor"),
 		w.on("explain, the same", 0, "explain", "-D", "s0", "-e", "SELECT * FROM t0 WHERE b = 7"),
 		w.on("record, the same", 0, "record", "--for=3s"),
 		w.on("recover --dry-run, the same", 0, "recover", "--dry-run"),
 		w.on("rolling --wait-stoppable, the same", 0, "rolling", "--wait-stoppable", last.Name),
-		w.on("equal, the same", 0, "equal"),
 	}, w.change(ctx, statements...)
 }
 
