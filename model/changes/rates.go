@@ -91,7 +91,13 @@ func rateOf(key nodeRate, before, after *period) Row {
 		Before: usage(before, was), After: usage(after, is),
 	}
 	// Not all metrics are counts, and work comes in lumps, so chance is judged in units of a typical lump.
-	unit := max(least, (lump(first, was, before)+lump(second, is, after))/2)
+	unit := (lump(first, was, before) + lump(second, is, after)) / 2
+	if key.metric == metrics.Questions || key.metric == metrics.Replicated {
+		// A rise in the middle of a period looks like a lump too. One scan can dwarf all other rows read, but so many
+		// statements do not come by chance.
+		unit = min(unit, min(was, is)*countersApart)
+	}
+	unit = max(least, unit)
 	row.Change = topsql.Compare(usage(before, was/unit), usage(after, is/unit))
 	if key.metric == metrics.Paused { // A pause holds up one writer at least.
 		row.Before.Time, row.After.Time = row.Before.Calls, row.After.Calls
