@@ -45,6 +45,8 @@ linters:
       min-complexity: 16
     lll: # for new and changed lines only: see .ci/run
       line-length: 120
+    modernize:
+      disable: [embedlit] # a literal may name an embedded type: that shows where its fields come from
     nolintlint:
       require-explanation: true
       require-specific: true

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+	"charm.land/cvt"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
-	"github.com/charmbracelet/x/vt"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
@@ -33,7 +33,7 @@ import (
 // labScreen is the console on real or simulated servers and an emulated terminal.
 type labScreen struct {
 	t      *testing.T
-	term   *vt.SafeEmulator
+	term   *cvt.SafeEmulator
 	frames *frames // replaces term if set
 	frame  string  // the last of them
 	keys   *keyboard
@@ -84,7 +84,7 @@ func onCollector(
 ) *labScreen {
 	t.Helper()
 	driver, balancers := look.Driver, look.Balancers
-	s := &labScreen{t: t, term: vt.NewSafeEmulator(width, height), keys: newKeyboard(), audit: audit}
+	s := &labScreen{t: t, term: cvt.NewSafeEmulator(width, height), keys: newKeyboard(), audit: audit}
 	s.out = &tap{to: s.term}
 	output := tea.WithOutput(s.out)
 	if opt.Output == io.Discard {

@@ -14,10 +14,10 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 
 	tea "charm.land/bubbletea/v2"
+	"charm.land/cvt"
 	"github.com/charmbracelet/colorprofile"
 	uv "github.com/charmbracelet/ultraviolet"
 	"github.com/charmbracelet/x/ansi"
-	"github.com/charmbracelet/x/vt"
 )
 
 // keyboard is what the program reads: keys, and the terminal's answers.
@@ -110,8 +110,8 @@ func withTerminal(opt console.Options) console.Options {
 // screen is a running console inside a synctest bubble.
 type screen struct {
 	t             *testing.T
-	term          *vt.SafeEmulator // nil unless withTerminal
-	out           *tap             // likewise
+	term          *cvt.SafeEmulator // nil unless withTerminal
+	out           *tap              // likewise
 	frames        frames
 	width, height int
 	keys          *keyboard
@@ -160,7 +160,7 @@ func startOn(t *testing.T, feed console.Feed, opt console.Options, width, height
 		tea.WithEnvironment([]string{"TERM=xterm-256color"}), tea.WithColorProfile(colorprofile.ANSI256),
 	}
 	if s.out, _ = opt.Output.(*tap); s.out != nil {
-		s.term = vt.NewSafeEmulator(width, height)
+		s.term = cvt.NewSafeEmulator(width, height)
 		s.out.to = s.term
 		go s.answer()
 		options = append(options, tea.WithOutput(s.out))

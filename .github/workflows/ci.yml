@@ -17,7 +17,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         env:
           # These need programs that neither Debian nor conda-forge has. They get no job, which would show as passed.
@@ -39,11 +39,15 @@ jobs:
       options: --privileged --cgroupns=host
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev bzip2
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/setup-node@v7
+        if: matrix.part == 'long page'
+        with:
+          node-version: 26
+      - uses: mamba-org/setup-micromamba@v3
         if: matrix.part == 'long managers' || matrix.part == 'long extras' || matrix.part == 'long schema-releases' || contains(matrix.part, 'mysql-')
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/${{ matrix.part }}

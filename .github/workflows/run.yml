@@ -13,8 +13,8 @@ jobs:
       options: --privileged # network namespaces, and a root directory with MariaDB 11.8
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: git config --global --add safe.directory "$PWD"

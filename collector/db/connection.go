@@ -41,13 +41,11 @@ func (d dialer) Login(ctx context.Context) (pool.Conn, error) {
 }
 
 func (d dialer) logIn(ctx context.Context) (pool.Conn, error) {
-	heard := &pluginLogger{next: d.cfg.Logger}
 	cfg, dialled := d.cfg.Clone(), time.Now()
-	cfg.Logger = heard
 	w, err := connect(ctx, cfg)
 	if err != nil {
 		w.close()
-		return nil, heard.annotate(markPlain(cfg, err))
+		return nil, markPlain(cfg, err)
 	}
 	s := &Session{Wire: w}
 	if err := s.prepare(ctx); err != nil {

@@ -92,7 +92,7 @@ func KindOf(err error) model.FailureKind {
 		}
 		return model.FailOther
 	}
-	if _, ok := errors.AsType[*unknownPlugin](err); ok || isUnsafeLogin(err) {
+	if errors.Is(err, mysql.ErrUnknownPlugin) || isUnsafeLogin(err) {
 		return model.FailAccess
 	}
 	if _, ok := errors.AsType[*invalidResponseError](err); ok || errors.Is(err, errTooLarge) {
@@ -182,6 +182,8 @@ var serverHints = map[model.FailureKind]string{
 	model.FailTLS:    " (the server requires TLS: use --ssl-mode=REQUIRED)",
 }
 
+const useAnotherPlugin = "use an account with mysql_native_password, ed25519, parsec or caching_sha2_password"
+
 func failureText(kind model.FailureKind, err error) string {
 	e, answered := errors.AsType[*mysql.MySQLError](err)
 	switch {
@@ -190,7 +192,9 @@ func failureText(kind model.FailureKind, err error) string {
 	case answered:
 		return e.Message + serverHints[kind]
 	case isUnsafeLogin(err):
-		return "the server asks for the password in a form that would reveal it: use an account with mysql_native_password, ed25519 or caching_sha2_password"
+		return "the server asks for the password in a form that would reveal it: " + useAnotherPlugin
+	case errors.Is(err, mysql.ErrUnknownPlugin):
+		return err.Error() + ": " + useAnotherPlugin
 	case errors.Is(err, mysql.ErrNoTLS):
 		return "the server offers no TLS, but --ssl-mode requires it"
 	case errors.Is(err, errAfterLogin):
@@ -301,36 +305,4 @@ func markLoggedIn(err error) error {
 func isHung(err error) bool {
 	_, mute := errors.AsType[*hungError](err)
 	return mute
-}
-
-// unknownPlugin is the error for an authentication plugin that the driver does not support.
-type unknownPlugin struct{ name string }
-
-func (e *unknownPlugin) Error() string {
-	return fmt.Sprintf("the account uses the authentication plugin %s, which galeratop does not support: "+
-		"use an account with mysql_native_password, ed25519 or caching_sha2_password", e.name)
-}
-
-// pluginLogger catches the plugin's name, which the driver writes only to its log.
-type pluginLogger struct {
-	next   mysql.Logger
-	plugin string
-}
-
-// Print implements mysql.Logger.
-func (l *pluginLogger) Print(v ...any) {
-	if i := slices.Index(v, any("unknown auth plugin:")); i >= 0 && i+1 < len(v) {
-		l.plugin = fmt.Sprint(v[i+1])
-	}
-	if l.next != nil {
-		l.next.Print(v...)
-	}
-}
-
-// annotate replaces mysql.ErrUnknownPlugin with an error that names the plugin.
-func (l *pluginLogger) annotate(err error) error {
-	if !errors.Is(err, mysql.ErrUnknownPlugin) {
-		return err
-	}
-	return &unknownPlugin{cmp.Or(strings.TrimSpace(l.plugin), "requested by the server")}
 }

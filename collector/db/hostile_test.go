@@ -111,7 +111,7 @@ func TestHostileResponsesEndOnlyTheirConnection(t *testing.T) {
 	anything := errors.New("whatever it is")
 	for name, c := range map[string]struct {
 		answer func(net.Conn)
-		is     error // nil: the driver accepts the response
+		is     error
 	}{
 		"more columns than there is memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x00\x00\x00\x40")) }, errTooLarge},
 		"columns that just fit into memory": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfe\x00\x00\x00\x00\x10\x00\x00\x00")) }, errTooLarge},
@@ -139,7 +139,7 @@ func TestHostileResponsesEndOnlyTheirConnection(t *testing.T) {
 		}, errTooLarge},
 		"a row that is cut off": {func(c net.Conn) {
 			_, _ = c.Write(append(append(packet(1, "\x01"), column()...), packet(4, "\xfd\xff\xff\xffx")...))
-		}, nil},
+		}, anything},
 		"a packet out of order":  {func(c net.Conn) { _, _ = c.Write(packet(77, "\x01")) }, anything},
 		"a file that it wants":   {func(c net.Conn) { _, _ = c.Write(packet(1, "\xfb/etc/passwd")) }, anything},
 		"an error without words": {func(c net.Conn) { _, _ = c.Write(packet(1, "\xff")) }, anything},
@@ -149,20 +149,33 @@ func TestHostileResponsesEndOnlyTheirConnection(t *testing.T) {
 				cfg := accountAt(hostile(t, func(conn net.Conn, _ string) { c.answer(conn) }))
 				cfg.TLS = encryption
 				grown, err := measureQueries(t, cfg, 1)
-				if (err == nil) != (c.is == nil) || errors.Is(c.is, errTooLarge) && !errors.Is(err, errTooLarge) {
-					t.Errorf("%v", err)
+				if err == nil || errors.Is(c.is, errTooLarge) && !errors.Is(err, errTooLarge) {
+					t.Fatalf("%v", err)
 				}
 				if grown > 600<<20 {
 					t.Errorf("it took %d MiB", grown>>20)
-				}
-				if err == nil {
-					return
 				}
 				if f := Failure(cfg.Addr, err, time.Now()); strings.Contains(f.Text, "\n") || f.Kind == model.FailRefused {
 					t.Errorf("%+v", f)
 				}
 			})
 		}
+	}
+}
+
+func TestALoginPluginThatIsNotSupportedIsNamed(t *testing.T) {
+	cfg := accountAt(listen(t, func(c net.Conn) {
+		defer func() { _ = c.Close() }()
+		_, _ = c.Write(packet(0, greeting))
+		_, _ = readPacket(c)
+		_, _ = c.Write(packet(2, "\xfeauth_gssapi_client\x00"))
+		_, _ = readPacket(c)
+	}))
+	w, err := connect(t.Context(), cfg)
+	w.close()
+	f := Failure(cfg.Addr, err, time.Now())
+	if f.Kind != model.FailAccess || !strings.Contains(f.Reason, "auth_gssapi_client") {
+		t.Errorf("%+v", f)
 	}
 }
 

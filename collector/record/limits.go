@@ -2,11 +2,11 @@ package record
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 
-	"github.com/goccy/go-json/jsontext"
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/galeratop/galeratop/internal/bounded"

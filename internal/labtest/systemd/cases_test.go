@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/vt"
+	"charm.land/cvt"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 )
@@ -77,7 +77,7 @@ func TestUnderSystemdANodeThatTheConsoleStartsKeepsItsHost(t *testing.T) {
 	b.story.known = true
 	b.prepare()
 	b.on(b.hosts[1], "systemctl stop mariadb")
-	term, screen, shown := b.open(systemd.Cluster), vt.NewSafeEmulator(screenWidth, screenHeight), 0
+	term, screen, shown := b.open(systemd.Cluster), cvt.NewSafeEmulator(screenWidth, screenHeight), 0
 	go func() { _, _ = io.Copy(io.Discard, screen) }() // its answers to queries
 	t.Cleanup(func() { _ = screen.Close() })
 	press := func(keys string, awaited *regexp.Regexp) {

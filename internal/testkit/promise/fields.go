@@ -64,6 +64,8 @@ func typeName(t reflect.Type) string {
 	switch v := reflect.New(t); v.Interface().(type) {
 	case encoding.TextMarshaler:
 		return "string"
+	case *json.RawMessage:
+		return "as RawMessage"
 	case json.Marshaler:
 		return "as " + t.Name()
 	default:

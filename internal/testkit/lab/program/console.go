@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/charmbracelet/x/vt"
+	"charm.land/cvt"
 	"github.com/creack/pty"
 	"golang.org/x/sys/unix"
 )
@@ -23,7 +23,7 @@ type Console struct {
 
 	tb     testing.TB
 	mutex  sync.Mutex
-	screen *vt.Emulator
+	screen *cvt.Emulator
 	ended  chan struct{}
 }
 
@@ -33,7 +33,7 @@ func OnScreen(tb testing.TB, cmd *exec.Cmd) *Console {
 	cmd.Env = append(cmd.Environ(), "TERM=xterm-256color", "LANG=C.UTF-8")
 	file, err := pty.StartWithSize(cmd, &pty.Winsize{Cols: 160, Rows: 50})
 	Must(tb, err)
-	c := &Console{Cmd: cmd, Pty: file, tb: tb, screen: vt.NewEmulator(160, 50), ended: make(chan struct{})}
+	c := &Console{Cmd: cmd, Pty: file, tb: tb, screen: cvt.NewEmulator(160, 50), ended: make(chan struct{})}
 	go func() { _, _ = io.Copy(io.Discard, c.screen) }() // its answers to queries
 	go func() {
 		defer close(c.ended)
