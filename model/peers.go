@@ -56,8 +56,8 @@ func (n *Node) GroupAddress() Peer {
 // GroupPort returns the node's group communication port.
 func (n *Node) GroupPort() int {
 	listen, _ := n.ProviderOption("gmcast.listen_addr")
-	if at := strings.LastIndexByte(listen, ':'); at >= 0 {
-		if port, err := strconv.Atoi(listen[at+1:]); err == nil && port > 0 {
+	if _, digits, ok := strings.CutLast(listen, ":"); ok {
+		if port, err := strconv.Atoi(digits); err == nil && port > 0 {
 			return port
 		}
 	}

@@ -92,8 +92,8 @@ func parseEntry(entry string) (t Transaction, open bool) {
 			t.State = state
 		}
 	}
-	if at := strings.LastIndex(rest, waitHead); at >= 0 && t.State == lockWait {
-		t.Wait = parseWait(rest[at+len(waitHead):])
+	if _, wait, ok := strings.CutLast(rest, waitHead); ok && t.State == lockWait {
+		t.Wait = parseWait(wait)
 	}
 	return t, true
 }
@@ -134,14 +134,14 @@ type Lock struct{ Transaction, Table, Partition, Index, Mode string }
 
 // ParseLock reads that line. The Table is "" if it is none.
 func ParseLock(line string) (l Lock) {
-	at := strings.LastIndex(line, " trx id ")
-	if at < 0 {
+	object, holder, ok := strings.CutLast(line, " trx id ")
+	if !ok {
 		return l
 	}
-	id, mode, _ := strings.Cut(line[at+len(" trx id "):], " ")
-	table, onTable := strings.CutPrefix(line[:at], "TABLE LOCK table ")
+	id, mode, _ := strings.Cut(holder, " ")
+	table, onTable := strings.CutPrefix(object, "TABLE LOCK table ")
 	if !onTable {
-		l.Index, table, _ = strings.Cut(after(line[:at], " index "), " of table ")
+		l.Index, table, _ = strings.Cut(after(object, " index "), " of table ")
 	}
 	table, partition, _ := strings.Cut(table, " /* Partition ")
 	partition = strings.Replace(strings.TrimSuffix(partition, " */"), ", Subpartition ", "/", 1)

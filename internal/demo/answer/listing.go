@@ -131,8 +131,8 @@ var (
 // item resolves an item of the select list: a variable, a literal, a column, or an expression known by its alias.
 func (l *listing) item(f *group.Profile, text string) column {
 	expression, name := text, text
-	if at := strings.LastIndex(text, " AS "); at >= 0 { // a CAST has one of its own
-		expression, name = text[:at], text[at+len(" AS "):]
+	if before, alias, ok := strings.CutLast(text, " AS "); ok { // a CAST has one of its own
+		expression, name = before, alias
 	}
 	if m := plainName.FindStringSubmatch(expression); m != nil && name == expression {
 		expression, name = m[1], m[1]
