@@ -121,6 +121,22 @@ func TestAllIsFoundAfterTheClockWasSetBack(t *testing.T) {
 	}
 }
 
+func TestATimeIsFoundAfterAClockThatRanAheadWasCorrected(t *testing.T) {
+	all := stepped(0)
+	for _, s := range all[50:70] {
+		s.At = s.At.Add(2 * time.Hour)
+	}
+	files := steppedFiles(t, all)
+	for _, name := range []string{"one run", "rotated", "two runs", "JSON lines"} {
+		for _, want := range []*model.Snapshot{all[20], all[80], all[99]} {
+			got := ticksOf(opened(t, files[name]).onwards(want.At, func(err error) { t.Error(err) }))
+			if len(got) == 0 || got[0] != want.Tick {
+				t.Errorf("%s, from snapshot %d: %v", name, want.Tick, got)
+			}
+		}
+	}
+}
+
 func TestAPlayerPlaysOnAfterAStepBackAndSeeksBeyondIt(t *testing.T) {
 	all := stepped(3 * time.Hour)
 	path := stored(t, all, func(w *Writer) (*Writer, error) { return w, nil })

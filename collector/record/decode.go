@@ -64,6 +64,7 @@ func (d *partDecoder) restore(n *model.Node, same *threadDelta) int {
 	restoreUnchanged(&n.Sample.Slow, before.slow)
 	list := before.threads.decode(n.Sample.Processes.Rows, same)
 	d.threads += len(list) - len(before.threads.list)
-	n.Sample.Processes.Rows, *before = list, carried{&n.Sample.Slow, indexThreads(list)}
+	n.Sample.Processes.Rows = list
+	*before = carried{&n.Sample.Slow, indexThreads(list)}
 	return len(list)
 }

@@ -66,7 +66,7 @@ func checkLine(row []byte) error {
 	if len(row) > maxLineBytes {
 		return errLongLine
 	}
-	if bytes.Count(row, []byte(",")) < maxTopList {
+	if bytes.Count(row, []byte(",")) < maxTopList { // counting commas is much faster than parsing
 		return nil
 	}
 	in := jsontext.NewDecoder(bytes.NewBuffer(row), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))

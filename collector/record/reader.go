@@ -90,6 +90,9 @@ func Open(path string) (*Reader, error) {
 
 // open indexes the parts of a file and of its rotated predecessor.
 func (r *Reader) open(path string) error {
+	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeNamedPipe != 0 {
+		return fmt.Errorf("%s is a pipe: save the recording as a file first", path)
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return err
@@ -101,6 +104,7 @@ func (r *Reader) open(path string) error {
 	if before, err := os.Open(OldPath(path)); err == nil {
 		r.files = append(r.files, before)
 		old, cut := index(before)
+		// Somebody may have copied the recording itself to that name.
 		isCopied := func(p partRef) bool { return p.From.Equal(old[0].From) }
 		if len(old) > 0 && !slices.ContainsFunc(parts, isCopied) {
 			parts, r.Damage = append(old, parts...), cmp.Or(r.Damage, cut)
@@ -167,14 +171,19 @@ func (r *Reader) find(t time.Time) int {
 	if t.IsZero() {
 		return 0
 	}
+	spans := func(p partRef) bool { return !t.Before(p.From) && !t.After(p.latest) }
+	// A part in which the clock jumped ahead spans times that are recorded later, if the clock is then corrected.
+	spansClosely := func(p partRef) bool { return spans(p) && !t.After(p.To) && p.To.Sub(p.From) <= 2*partSpan }
+	first := slices.IndexFunc(r.parts, spans)
+	if first >= 0 && r.parts[first].To.Sub(r.parts[first].From) > 2*partSpan {
+		return max(first, slices.IndexFunc(r.parts, spansClosely))
+	}
+	if first >= 0 {
+		return first
+	}
 	next := len(r.parts)
-	for i := range r.parts {
-		p := &r.parts[i]
-		switch {
-		case t.After(p.latest):
-		case !t.Before(p.From):
-			return i
-		case next == len(r.parts) || p.From.Before(r.parts[next].From):
+	for i, p := range r.parts {
+		if t.Before(p.From) && (next == len(r.parts) || p.From.Before(r.parts[next].From)) {
 			next = i
 		}
 	}

@@ -99,8 +99,12 @@ func runBundle(
 	if err != nil {
 		return err
 	}
+	layout := time.TimeOnly
+	if made.To.Sub(made.From) >= 24*time.Hour {
+		layout = time.DateTime
+	}
 	_, err = fmt.Fprintf(std.out, "%s: %s to %s, %s\n", made.Path, made.From.Local().Format(time.DateTime),
-		made.To.Local().Format(time.TimeOnly), humanize.Count(made.Snapshots, "snapshot"))
+		made.To.Local().Format(layout), humanize.Count(made.Snapshots, "snapshot"))
 	for _, what := range made.Missing {
 		std.warn("missing: " + model.Printable(what, 500))
 	}
