@@ -14,6 +14,9 @@ import (
 // that states its size may have larger ones.
 const largestValue = 100 << 20
 
+// mostEntries bounds the objects and list items in such a value.
+const mostEntries = 2_000_000
+
 // records decodes the JSON of a file in small values, since the decoder holds each several times over.
 type records struct {
 	*json.Decoder
@@ -32,6 +35,23 @@ func newRecords(plain io.Reader) *records {
 func (r *records) allow(stated int) {
 	const escaped = 6 // the most that JSON makes of a byte
 	r.Reader = bounded.Reader(r.plain, largestValue+escaped*int64(min(max(stated, 0), 1<<30)))
+}
+
+// value returns the next value, unless decoding it would take too much memory.
+func (r *records) value() (value json.RawMessage, err error) {
+	if err := r.Decode(&value); err != nil {
+		return nil, err
+	}
+	return value, bounded.CheckJSON(value, mostEntries)
+}
+
+// head reads all that comes before the transactions.
+func (r *records) head(s *Saved) error {
+	value, err := r.value()
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(value, s)
 }
 
 // within calls each for the members of an object or a list.
@@ -60,8 +80,8 @@ func (r *records) transaction() (*writeset.Transaction, error) {
 		if key == "changes" {
 			return r.within('[', func() error { return r.addChange(t) })
 		}
-		var value json.RawMessage
-		if err := r.Decode(&value); err != nil {
+		value, err := r.value()
+		if err != nil {
 			return err
 		}
 		return json.Unmarshal(fmt.Appendf(nil, "{%q:%s}", key, value), t)

@@ -136,7 +136,7 @@ func LossesIn(path string) []string {
 	defer func() { _ = file.Close() }() // it was only read
 	var head Saved
 	if plain, err := gzip.NewReader(file); err == nil {
-		_ = newRecords(plain).Decode(&head) // Open says what is wrong with it
+		_ = newRecords(plain).head(&head) // Open says what is wrong with it
 	}
 	return head.Losses
 }
@@ -155,7 +155,7 @@ func Load(file io.Reader) (*Saved, error) {
 		return nil, foreign
 	}
 	s, in := &Saved{}, newRecords(plain)
-	err = in.Decode(s)
+	err = in.head(s)
 	switch {
 	case s.Format == format && s.Version > version:
 		return nil, fmt.Errorf("it has version %d: use a newer galeratop", s.Version)
@@ -170,6 +170,9 @@ func Load(file io.Reader) (*Saved, error) {
 	}
 	if _, tooLarge := errors.AsType[*bounded.TooLargeError](err); tooLarge {
 		return nil, fmt.Errorf("recover has not saved it like this: unpacked, a part of it is %w", err)
+	}
+	if _, tooMany := errors.AsType[*bounded.TooManyError](err); tooMany {
+		return nil, fmt.Errorf("recover has not saved it like this: a part of it has %w", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("it is damaged or cut off, so copy it again: %w", err)

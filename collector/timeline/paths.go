@@ -72,6 +72,9 @@ func open(path string) (io.ReadCloser, error) {
 	if archive().MatchString(path) {
 		return nil, errors.New("it is an archive: unpack it first")
 	}
+	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeDevice != 0 {
+		return nil, errors.New("it is a device, not a log") // NULs are skipped, so /dev/zero would never end.
+	}
 	return os.Open(path)
 }
 

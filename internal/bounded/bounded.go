@@ -27,7 +27,7 @@ func (r *reader) Read(p []byte) (int, error) {
 	if left < 0 {
 		return 0, &TooLargeError{r.limit}
 	}
-	n, err := r.from.Read(p[:min(int64(len(p)), left+1)])
+	n, err := r.from.Read(p[:min(int64(len(p)), left+1)]) // one byte more shows whether there is more
 	r.read += int64(n)
 	if r.read > r.limit {
 		return n - 1, &TooLargeError{r.limit}

@@ -1,21 +1,25 @@
 package bounded
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
-func TestASmallFileOfManyObjectsIsRefused(t *testing.T) {
+func TestASmallFileOfManyEntriesIsRefused(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "a.json")
-	for n, want := range map[int]error{maxObjects: nil, maxObjects + 1: ErrTooManyObjects} {
-		if err := os.WriteFile(path, bytes.Repeat([]byte("{},"), n), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := ReadJSON(path); !errors.Is(err, want) {
-			t.Errorf("%d objects: got %v, want %v", n, err, want)
+	for _, entry := range []string{"{}", "null", "1", `"{,"`} {
+		for n, want := range map[int]bool{maxEntries: false, maxEntries + 1: true} {
+			text := "[" + strings.Repeat(entry+",", n-1) + entry + "]"
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			_, err := ReadJSON(path)
+			if _, refused := errors.AsType[*TooManyError](err); refused != want || (err != nil) != want {
+				t.Errorf("%d times %s: %v", n, entry, err)
+			}
 		}
 	}
 }

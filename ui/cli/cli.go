@@ -145,7 +145,7 @@ func (std *streams) printError(err error) int {
 	}](err); ok {
 		code = e.ExitCode()
 	}
-	if text := err.Error(); text != "" {
+	if text := strings.ReplaceAll(err.Error(), context.Canceled.Error(), "interrupted"); text != "" {
 		line := model.Printable(strings.ReplaceAll(text, "\n", "; "), 2000)
 		std.warn(line)
 	}

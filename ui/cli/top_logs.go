@@ -273,9 +273,6 @@ func (l *slowLogs) count(node string, e *slowlog.Entry) {
 }
 
 func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowlog.Entry)) error {
-	if info, err := os.Stat(s.Name); err == nil && info.Mode()&os.ModeDevice != 0 {
-		return errors.New("it is a device, not a log") // NULs are skipped, so /dev/zero would never end.
-	}
 	file, err := s.Open()
 	if err != nil {
 		return err
