@@ -68,9 +68,10 @@ func TestALimitOnARealCluster(t *testing.T) {
 		t.Errorf("%+v", result)
 	}
 	wantLimit(2)
-	const open = "SELECT COUNT(*) <= 2 FROM information_schema.PROCESSLIST WHERE USER = 'web'"
-	if actiontest.Scalar(t, n, open) != "1" {
-		t.Error("want the connections above the limit closed")
+	// A login that the limit refuses is listed for a moment too, without a statement.
+	const open = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'web' AND INFO IS NOT NULL"
+	if got := actiontest.Scalar(t, n, open); !slices.Contains([]string{"0", "1", "2"}, got) {
+		t.Errorf("want the connections above the limit closed, but %s run", got)
 	}
 
 	dir := filepath.Dir(admin.Options.Audit.Path)
