@@ -44,7 +44,7 @@ func desyncsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "ON")
 	s.Press("u").shows("Resync db2", "Run this?").Press("y").shows("Finished", "1 done", "Synced again")
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
-	s.Press("Esc")
+	s.Press("Esc").knows("db2", "wsrep_desync", "OFF")
 }
 
 func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -27,6 +28,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -42,6 +44,7 @@ type labScreen struct {
 	shown  string // what it showed then
 	audit  string // path of its audit log
 	close  func() // ends the console, as a lost connection does
+	runner *actions.Runner
 }
 
 // labConsole starts the console on a lab cluster.
@@ -116,6 +119,7 @@ func onCollector(
 	opt.Runner = actions.NewRunner(actions.Options{
 		Driver: driver, Audit: &actions.Audit{Path: s.audit}, Session: session, Hosts: hosts, Apart: book, Balancers: balancers,
 	})
+	s.runner = opt.Runner
 	opt.Rolling = &rolling.Assistant{Runner: opt.Runner, Hosts: &hosts, Audit: &actions.Audit{Path: s.audit}, Session: session}
 	opt.Recovery = &recovery.Assistant{Runner: opt.Runner, Hosts: &hosts, Session: session}
 	go func() {
@@ -175,6 +179,19 @@ func (s *labScreen) showsWithin(limit time.Duration, texts ...string) *labScreen
 		if time.Now().After(end) {
 			s.t.Fatalf("timed out waiting for %q:\n%s", missing, now)
 		}
+	}
+}
+
+// knows waits until the console has read a value of a variable. Its snapshots show a change only after a moment, and a
+// plan that was made from the old value is refused.
+func (s *labScreen) knows(node, variable, value string) {
+	s.t.Helper()
+	has := func(n *model.Node) bool { return n.Name == node && n.Setting(variable) == value }
+	for end := time.Now().Add(30 * time.Second); !slices.ContainsFunc(s.runner.Latest().Nodes, has); {
+		if time.Now().After(end) {
+			s.t.Fatalf("timed out waiting for %s = %s on %s", variable, value, node)
+		}
+		time.Sleep(20 * time.Millisecond)
 	}
 }
 
