@@ -34,7 +34,7 @@ const composeService = `
     hostname: {name}
     restart: always
     command: [--wsrep-on=ON, "--wsrep-cluster-address=gcomm://db1,db2,db3", --wsrep-node-address={ip}]
-    volumes: ["{name}:/var/lib/mysql", "./model/galera.cnf:/etc/mysql/conf.d/galera.cnf:ro"]
+    volumes: ["{name}:/var/lib/mysql", "./galera.cnf:/etc/mysql/conf.d/galera.cnf:ro"]
     networks: {lab: {ipv4_address: {ip}}}`
 
 // StartByCompose starts a cluster from a compose file, with the engine's own names. It skips the test without Docker.
