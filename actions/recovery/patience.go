@@ -93,7 +93,7 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 		return m
 	}
 	if service.SSTByBackup(w.Snapshot, w.hostOrder(*m.Order), service.MayStart) {
-		m.Will = append(m.Will, "Writes go on. This SST uses "+service.BackupMethod+", since "+n.sstMethod()+" would lock "+
+		m.Will = append(m.Will, "Writes go on: the SST uses "+service.BackupMethod+", as "+n.sstMethod()+" would lock "+
 			writer.Name+".")
 		return m
 	}

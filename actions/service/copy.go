@@ -101,7 +101,7 @@ func (c *hostCase) copyText(exists bool) string {
 	if data.Moved() { // what is left says nothing about the size
 		text = "The data of " + c.node.Name + " is kept in " + place + ". Remove it later with rm -r."
 	}
-	if c.subject.moves || data.Moved() {
+	if (c.subject.moves && exists) || data.Moved() {
 		text += " To get the old data back, as after a failed start, stop the server and replace the files in " +
 			data.Dir + " with those of the copy."
 	}
