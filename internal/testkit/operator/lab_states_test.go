@@ -5,7 +5,6 @@ package operator
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -166,7 +165,7 @@ func (r *realHosts) do(e event) {
 		r.must(e.node, "find /var/lib/mysql -mindepth 1 -delete; mariadb-backup --copy-back --target-dir="+backupFolder+
 			"; chown -R mysql: /var/lib/mysql")
 	case hold:
-		r.confirmUntilHeld()
+		r.keepUntilHeld(e.node)
 	default:
 		r.t.Fatalf("no such event: %s", e)
 	}
@@ -186,10 +185,8 @@ func (r *realHosts) cutPower(node string) {
 	_, _ = r.lab.Run(r.t.Context(), "for h in db1 db2 db3; do ssh -O exit $h.shop || true; done")
 }
 
-var confirmation = regexp.MustCompile(`To do this, type (\S+);`)
-
-// confirmUntilHeld confirms the first step of recover, which stops and holds a node that runs alone.
-func (r *realHosts) confirmUntilHeld() {
+// keepUntilHeld tells recover which side to keep, and leaves once it has stopped and held the other.
+func (r *realHosts) keepUntilHeld(node string) {
 	cmd := r.lab.Command(r.t.Context(), "galeratop", "recover", systemd.Cluster)
 	screen, err := pty.Start(cmd)
 	if err != nil {
@@ -204,8 +201,8 @@ func (r *realHosts) confirmUntilHeld() {
 			r.t.Fatalf("no node was held:\n%s", text)
 		}
 		text += string(buffer[:n])
-		if asked := confirmation.FindStringSubmatch(text); asked != nil && !answered {
-			_, err := screen.WriteString(asked[1] + "\n")
+		if strings.Contains(text, "q leaves:") && !answered {
+			_, err := screen.WriteString(node + "\n")
 			answered = err == nil
 		}
 	}
