@@ -254,7 +254,7 @@ func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 		return
 	}
 	if len(q.Nodes) == 0 {
-		p.stopsWrites = m.Code == "stops-writes"
+		p.stopsWrites = p.stopsWrites || m.Code == "stops-writes" // a further question can come before the step
 		if p.checks != nil {
 			p.checks()
 		}
