@@ -39,7 +39,7 @@ var (
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^no load balancer has to be told$|^append to galeratop.notes |` +
 		`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
-		`^read its gcache|^restore zz-galeratop|mysql_query_rules|` +
+		`^read its gcache|^write |^restore zz-galeratop|mysql_query_rules|` +
 		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )
 
@@ -59,7 +59,7 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		for _, value := range values {
 			out = append(out, nodes.Plan(s.Snapshot, session, n.ID, id, value, s.readings...))
 		}
-	case slices.ContainsFunc(service.Actions(), func(a actions.NodeAction) bool { return a.ID == id }):
+	case service.IsAction(id):
 		hosts := &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}
 		for _, r := range s.readings {
 			r.Service.Custom = map[operations.Operation][]string{operations.Upgrade: {"upgrade-it"}}

@@ -35,7 +35,9 @@ func TestReferenceOfActions(t *testing.T) {
 		alter.IndexAtOnce:     "Add or drop an index on all nodes at once (`F`, `ddl --run`)",
 		alter.Instant:         "Harmless schema change (`ddl --run`)",
 	}
-	onHost := map[string]string{}
+	onHost := map[string]string{
+		service.HoldAtOnce: "Hold, when a side is chosen (`R`)", service.LiftHold: "Lift the hold of a member (`R`)",
+	}
 	for _, a := range service.Actions() {
 		onHost[a.ID] = a.Name
 	}

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"time"
 )
 
@@ -57,3 +58,8 @@ func (t *Transfer) SetCopying(c Copying) {
 
 // Century caps time estimates so that they cannot overflow.
 const Century = 100 * 365 * 24 * time.Hour
+
+// AwaitsDonor reports whether a node has asked for a transfer that no member serves yet.
+func (s *Snapshot) AwaitsDonor(id string) bool {
+	return slices.ContainsFunc(s.Transfers, func(t Transfer) bool { return t.JoinerID == id && t.DonorID == "" })
+}

@@ -35,7 +35,7 @@ func choicesOf(entries []entry) Choices {
 		Words: map[string]Declaration{}, Copied: map[string]time.Time{}, Way: map[string]string{},
 		IgnoredStop: map[string]bool{}, StartFailed: map[string]bool{}, Mended: map[string]string{},
 		StoppedAt: map[string]time.Time{}, Agreed: map[steps.Order]time.Time{}, Tried: map[steps.Order]time.Time{},
-		seenStopped: map[string]time.Time{}, ownHolds: map[string]bool{},
+		seenStopped: map[string]time.Time{}, ownHolds: map[string]bool{}, heldAtOnce: map[string]bool{},
 	}
 	for _, e := range slices.SortedStableFunc(slices.Values(entries), func(a, b entry) int { return a.at.Compare(b.at) }) {
 		e.apply(&c, e.at)
@@ -81,10 +81,11 @@ func (e namedFounder) apply(c *Choices, _ time.Time) { c.namedFounder = e.node }
 type choseSide struct {
 	named        string
 	kept, losers []string
+	outside      []string // see Choices
 }
 
 func (e choseSide) apply(c *Choices, at time.Time) {
-	c.Keep, c.namedFounder = e.named, ""
+	c.Keep, c.namedFounder, c.keptOutside = e.named, "", e.outside
 	clear(c.Tried)
 	for _, id := range e.kept {
 		c.Agreed[steps.Order{Node: id, Action: opHold}], c.ownHolds[id] = at, true
@@ -94,6 +95,16 @@ func (e choseSide) apply(c *Choices, at time.Time) {
 			c.Agreed[steps.Order{Node: id, Action: action}] = at
 		}
 	}
+}
+
+// heldAtOnce is a hold that is placed beside the steps.
+type heldAtOnce struct {
+	node    string
+	ownHold bool // see stepEnded
+}
+
+func (e heldAtOnce) apply(c *Choices, _ time.Time) {
+	c.ownHolds[e.node], c.heldAtOnce[e.node] = c.ownHolds[e.node] || e.ownHold, true
 }
 
 // startedHistory has the positions of the nodes whose writes are all in a history that this console starts.
@@ -126,6 +137,7 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 	}
 	if slices.Contains(returns, e.Action) {
 		delete(c.seenStopped, e.Node)
+		delete(c.heldAtOnce, e.Node)
 		delete(c.Words, nowWord)
 	}
 	// The copy counts even if a later task has failed.
@@ -142,6 +154,9 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 func (e stepEnded) noteTried(c *Choices, at time.Time) {
 	if e.Action == opHold || (e.Action == service.Stop && e.givenUp) {
 		c.Tried[steps.Order{Node: e.Node, Action: opHold}] = at
+	}
+	if e.Action == service.LiftHold {
+		c.Tried[e.Order] = at
 	}
 	if movesClients(e.Order) {
 		maps.DeleteFunc(c.Tried, func(o steps.Order, _ time.Time) bool { return o.Node == e.Node })
@@ -202,7 +217,9 @@ type seenSynced struct {
 
 func (e seenSynced) apply(c *Choices, _ time.Time) {
 	delete(c.Way, e.node)
-	delete(c.ownHolds, e.node)
+	if !c.heldAtOnce[e.node] { // a node that is given up stays Synced until it is stopped
+		delete(c.ownHolds, e.node)
+	}
 	if said, ok := c.Words[allStoppedWords]; ok && e.since.After(said.At) {
 		c.OthersStopped = true
 		delete(c.Words, allStoppedWords)

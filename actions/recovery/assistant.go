@@ -47,6 +47,8 @@ type Assistant struct {
 	own        ownWrites
 	vote       afterVote
 	left       actions.LeftList
+	holdsDone  bool                     // a step of this console has acted on the last choice
+	holding    map[string]chan struct{} // by node ID; closed when its hold is placed
 }
 
 func (a *Assistant) now() time.Time {
@@ -110,6 +112,9 @@ func (a *Assistant) Next() *steps.Move {
 	defer a.mutex.Unlock()
 	if m.Kind == steps.Done {
 		a.lastTry = lastTry{}
+	}
+	if !a.holdsDone && e.Choices.Keep == "" { // otherwise the question has said so
+		announceHolds(e, m)
 	}
 	return a.lastTry.explain(a.failed.apply(m))
 }
@@ -193,8 +198,9 @@ func (a *Assistant) choose(asked *steps.Move, answer string) error {
 		return err
 	}
 	kept := w.where(func(n *node) bool { return !slices.Contains(losers, n.ID) })
-	a.remember(choseSide{named: keep, kept: ids(kept), losers: losers})
-	a.own.read = ""
+	outside := kept.where(func(n *node) bool { return n.ID != keep && n.state != inPrimary })
+	a.remember(choseSide{named: keep, kept: ids(kept), losers: losers, outside: ids(outside)})
+	a.own.read, a.holdsDone = "", false
 	return nil
 }
 
@@ -204,7 +210,9 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	if m.Kind != steps.Act {
 		return nil, m
 	}
+	a.startHolds(ctx, m)
 	if a.Hosts.Known() && !movesClients(*m.Order) { // a host that hangs must not keep clients on the wrong side
+		a.awaitHold(ctx, m.Order.Node)
 		var recent time.Duration
 		if m.Agreed && m.Order.Action == service.Start { // the run reads its own host again, under the lock
 			recent = recentReading
@@ -284,7 +292,7 @@ func (a *Assistant) recordGivenUp(m *steps.Move) error {
 		return err
 	}
 	w := newWorld(e)
-	lost := w.givenUpBy(*m.Order)
+	lost := slices.Concat(w.givenUpBy(*m.Order), w.joinedLosers())
 	if w.startsHistory(*m.Order) {
 		a.mutex.Lock()
 		a.remember(startedHistory{w.containedIn(m.Order.Node)})

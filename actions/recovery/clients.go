@@ -43,7 +43,7 @@ const part = "recovery"
 // and get them back as soon as they can serve. Neither holds the recovery up for good: what is refused or has failed is passed
 // over, and the last step says what is still out.
 func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Move {
-	if asksForSide(m) || l.session.ReadOnly || situation == steps.Blind {
+	if asksForSide(m) || l.session.ReadOnly || situation == steps.Blind || situation == strandedID {
 		return m
 	}
 	// A step that is planned now would pass over that balancer, or leave a node out there.

@@ -86,6 +86,10 @@ type Choices struct {
 	// ownHolds has the IDs of nodes whose holds tell this console nothing new: it has placed them, or the operator has
 	// chosen to keep these nodes.
 	ownHolds map[string]bool
+	// keptOutside has the IDs of the nodes that were kept beside the named one, while they were in no Primary Component.
+	keptOutside []string
+	// heldAtOnce has the IDs of nodes that were held beside a step, which saves none of their writes.
+	heldAtOnce map[string]bool
 	// everDead has the words of each member that was declared dead, even if that declaration has ended.
 	everDead []string
 }

@@ -52,6 +52,7 @@ func memberOf(w *world, n *node) *decide.Member {
 		Restored: n.whyRestored(), Outvoted: n.whyMayBeRight(), Unequal: n.Flaw(model.FlawUnequal),
 		Damaged: n.isDamaged(), Unfit: whyUnfit(w, n),
 	}
+	m.NewBackup = n.chosenAgainst && m.Restored != "" && n.hasBackup() && w.mayKeepBackup(n)
 	m.Nameless = slices.Contains(w.namelessMembers(), n) || (len(w.primaries) == 0 && p.usable() && !p.HasHistory())
 	if n.state == isStopped {
 		m.OnDisk, m.Backup = n.reading.Position().Exact(), decide.Position(n.reading.Position())

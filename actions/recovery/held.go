@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -13,11 +14,9 @@ import (
 // unheld protects the data of a stopped node that is given up, unless its SST is the next step anyway, and of one that
 // is kept against the running cluster.
 func unheld(w *world) *steps.Move {
-	for _, n := range w.inState(isStopped) {
-		if !n.canHold() || !w.needsHold(n, holdOrder(n)) {
-			continue
-		}
-		if m := w.hold(n); m.Kind == steps.Act { // a manager may refuse it
+	due := w.where(func(n *node) bool { return !n.dead && n.canHold() && w.needsHold(n, holdOrder(n)) })
+	for _, n := range due {
+		if m := w.hold(n, due); m.Kind == steps.Act { // a manager may refuse it
 			return warnOfNoHold(n, m)
 		}
 	}
@@ -35,15 +34,25 @@ func (n *node) isExposed() bool {
 }
 
 func (n *node) canHold() bool {
-	return !n.holdTried && n.isExposed() && n.reading.Service.HoldFile() != ""
+	hasWritesToSave := n.heldAtOnce && n.state == isStopped && !n.isEmpty()
+	return !n.holdTried && (n.isExposed() || hasWritesToSave) && n.reading.Service.HoldFile() != ""
 }
 
-func (w *world) hold(n *node) *steps.Move {
-	return w.act(holdOrder(n), steps.Move{
+// hold holds one node, and with it all others that are due.
+func (w *world) hold(n *node, due members) *steps.Move {
+	m := steps.Move{
 		Title: "Keep everybody from starting " + n.Name, Found: rowsOf([]*node{n}),
 		Means: "If Puppet or a reboot started " + n.Name + " now, its data would be overwritten, " +
 			"or mixed with the cluster's.",
-	})
+	}
+	others := due.where(func(o *node) bool { return o != n && !o.heldAtOnce && o.reading.NoHold == nil })
+	for _, o := range others {
+		m.Covers = append(m.Covers, holdOrder(o))
+	}
+	if len(others) > 0 {
+		m.Will = []string{names(others) + " " + humanize.Agree(len(others), "is", "are") + " held too."}
+	}
+	return w.act(holdOrder(n), m)
 }
 
 // beforeAChoice protects the stopped nodes among which a person is to choose. That can take an hour, and meanwhile a
@@ -52,35 +61,29 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 	if !asksForSide(question) || len(w.primaries) == 0 {
 		return question
 	}
-	var exposed []*node
-	for _, n := range w.outsideOfRunningSides(question) {
-		if !n.isExposed() {
-			continue
+	outside := w.outsideOfRunningSides(question)
+	due := outside.where(func(n *node) bool { return n.canHold() && n.reading.NoHold == nil })
+	for _, n := range due {
+		if m := w.hold(n, due); m.Kind == steps.Act {
+			m.Code, m.Name, m.Found, m.Instead = question.Code, question.Name, question.Found, question
+			m.Means = "The data of " + n.Name + " differs from the running cluster's, " +
+				"and next you choose which to keep. " + m.Means
+			return m
 		}
-		if n.canHold() && n.reading.NoHold == nil {
-			if m := w.hold(n); m.Kind == steps.Act {
-				m.Code, m.Name, m.Found, m.Instead = question.Code, question.Name, question.Found, question
-				m.Means = "The data of " + n.Name + " differs from the running cluster's, " +
-					"and next you choose which to keep. " + m.Means
-				return m
-			}
-		}
-		exposed = append(exposed, n)
 	}
-	if exposed != nil {
+	if exposed := outside.where((*node).isExposed); len(exposed) > 0 {
 		warning := "Until you have chosen, let nothing start " + names(exposed) + ". Disable Puppet and the like there."
 		question.Will = slices.Insert(question.Will, 0, warning)
 	}
 	return question
 }
 
-// outsideOfRunningSides leaves out the nodes that a start would only join to their own side.
-func (ms members) outsideOfRunningSides(question *steps.Move) (out []*node) {
+// outsideOfRunningSides leaves out the nodes that a start would only join to their own side. It would undo a restore.
+func (ms members) outsideOfRunningSides(question *steps.Move) (out members) {
 	for _, side := range question.Sides {
 		nodes := ms.withIDs(side.Nodes)
-		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) {
-			out = append(out, nodes...)
-		}
+		runs := slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary })
+		out = append(out, members(nodes).where(func(n *node) bool { return !runs || n.hasBackup() })...)
 	}
 	return out
 }
@@ -123,10 +126,37 @@ func (ms members) foreignStarts() (rows []model.Evidence) {
 	return rows
 }
 
-// leftHolds warns of members that are still held, since somebody has started them past their unit.
+// mayBeHeld goes by the newest that is known of a member's host.
+func (n *node) mayBeHeld() bool {
+	if n.reading != nil && n.reading.Err == nil {
+		return n.reading.State.Hold != ""
+	}
+	return n.Hold != "" || n.heldAtOnce
+}
+
+// heldMember lifts a hold that would only keep a member from its next start. The choice that placed it has ended, or
+// somebody has started the server past its unit.
+func heldMember(w *world) *steps.Move {
+	for _, n := range w.inState(inPrimary) {
+		order := steps.Order{Node: n.ID, Action: service.LiftHold}
+		if _, tried := w.Choices.Tried[order]; tried || !n.fate.Kept || !n.mayBeHeld() {
+			continue
+		}
+		m := w.act(order, steps.Move{
+			Title: "Lift the hold of " + n.Name, Found: rowsOf([]*node{n}), Lossless: true,
+			Means: n.Name + " is a member, and its data is kept. With the hold, it would not start after a reboot.",
+		})
+		if m.Kind != steps.Refused {
+			return m
+		}
+	}
+	return nil
+}
+
+// leftHolds warns of members whose hold could not be lifted.
 func leftHolds(members []*node) (warnings []string) {
 	for _, n := range members {
-		if n.Hold != "" {
+		if n.Hold != "" && n.mayBeHeld() {
 			warnings = append(warnings, n.Name+" is still held, and would not start again. "+
 				"To lift the hold, run on its host: rm "+n.Hold+" && systemctl daemon-reload")
 		}

@@ -62,6 +62,7 @@ type node struct {
 	startFailed    bool // its last start from this console has
 	fixed          bool // a person says that the cause of its attempt is gone
 	holdTried      bool
+	heldAtOnce     bool // see Choices
 	needsRestart   bool // its log says that it will not join without one
 }
 
@@ -158,6 +159,7 @@ func (n *node) addChoices(c *Choices) {
 	n.way, n.startFailed = c.Way[n.ID], c.StartFailed[n.ID]
 	n.fixed = n.attempt != nil && c.Mended[n.ID] == n.attempt.ID
 	_, n.holdTried = c.Tried[holdOrder(n)]
+	n.heldAtOnce = c.heldAtOnce[n.ID]
 	if at, ok := c.contained[n.ID]; ok {
 		n.contained = n.state == isStopped && n.reading.Position() == at
 	}

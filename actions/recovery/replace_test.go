@@ -154,7 +154,9 @@ func TestARestoredBackupIsAPersonsChoice(t *testing.T) {
 	w.restore(3, 800)
 	expect(t, "the others run", w.next(), "contested ask side: restored")
 	w.giveUp(3)
-	expect(t, "and are kept", w.next(), "apart act force-sst-copy db3")
+	expect(t, "it may have been given up before the restore", w.next(), "contested ask side: restored")
+	w.Choices.Keep = "db1:3306"
+	expect(t, "the others are kept", w.next(), "apart act force-sst-copy db3")
 
 	w = allCrashed()
 	for i := range 3 {

@@ -5,6 +5,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/recovery/decide"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model/playbook"
 )
 
 // The newest data is not always the wanted data: a backup is restored in order to undo later writes.
@@ -16,6 +18,32 @@ func (n *node) whyRestored() string {
 	}
 	return service.WhyRestored(n.reading, n.log)
 }
+
+func (n *node) hasBackup() bool { return n.state == isStopped && n.reading.State.Backup }
+
+// backupUnread finds the position of a backup, without which it cannot be offered. Any other step would be in vain if
+// the backup is kept, and leave it open to a start meanwhile.
+func backupUnread(w *world) *steps.Move {
+	if len(w.primaries) > 1 || w.open != nil || w.Session.ReadOnly {
+		return nil
+	}
+	for _, n := range w.inState(isStopped) {
+		r := n.reading
+		tried := r.Recovered != nil || r.Broken != "" || r.StartFailure != nil
+		if !n.hasBackup() || tried || playbook.OwnsFiles(n.Manager) {
+			continue
+		}
+		// In a full crash, the positions of all others are recovered together.
+		if w.mayKeepBackup(n) && (len(w.primaries) == 1 || n.chosenAgainst) && refuseOwnDisk(n) == nil {
+			return w.askPosition([]*node{n}, "A backup was restored on "+n.Name+". Its position shows what it lacks.")
+		}
+	}
+	return nil
+}
+
+// mayKeepBackup is false only if the person here has decided against a node. An earlier decision may be from before the
+// restore, and nothing on the host says when that was.
+func (w *world) mayKeepBackup(n *node) bool { return !n.chosenAgainst || w.Choices.Keep == "" }
 
 // restoredFork returns the first seqno that a restored node lacks, or 0 if there is no such conflict.
 func (w *world) restoredFork() int64 {

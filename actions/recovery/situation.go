@@ -28,11 +28,13 @@ var Situations = []Situation{
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
 	{service.CodeLocked, "Somebody else is working on a node", lockedByOther},
 	{"rival", "Somebody else is working on the cluster", rival},
+	{strandedID, "A node waits for a donor, and all members are closed", stranded},
 	{"founded-alone", "A node was started as a separate cluster", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{readingID, "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
 	{"unheld", "Something else could start a node whose data differs", unheld},
+	{"backup-unread", "A backup was restored", backupUnread},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
 	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", comparedFirst},
@@ -56,6 +58,7 @@ var Situations = []Situation{
 	{"silent", "A node does not answer, and its host does not say why", silent},
 	{"damaged", damagedName, damagedMember},
 	{"eviction-left", "The members still list an old eviction", evictionLeft},
+	{"held-member", "A member is still held", heldMember},
 	{"well", "One Primary Component", healthy},
 }
 

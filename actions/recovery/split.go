@@ -244,6 +244,16 @@ func (w *world) givenUpBy(o steps.Order) []string {
 	return nil
 }
 
+// joinedLosers returns the nodes that were kept, but have since joined the side that is given up, and not the named node.
+// Their transfer has given them its writes.
+func (w *world) joinedLosers() []string {
+	return ids(w.where(func(n *node) bool {
+		c := w.ComponentOf(n.ID)
+		hasJoined := slices.Contains(w.Choices.keptOutside, n.ID) && n.state == inPrimary && c != nil
+		return hasJoined && slices.ContainsFunc(c.Nodes, w.GivenUp) && !slices.Contains(c.Nodes, w.Choices.Keep)
+	}))
+}
+
 // startsHistory reports whether an order gives the cluster a new state UUID.
 func (w *world) startsHistory(o steps.Order) bool {
 	return o.Action == opBootstrapAnew || (bootstraps(o) && w.find(o.Node).position.torn)

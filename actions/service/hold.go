@@ -33,6 +33,26 @@ var holdRow = &hostRow{
 	undo: "Remove the file of the hold, or start the node from here.",
 }
 
+// besideRows place and lift a hold, whether or not the server runs.
+var besideRows = []*hostRow{
+	{
+		id: HoldAtOnce, title: "Hold {node}", level: actions.LevelNode, does: effect.Adjusts, beside: true,
+		tasks:    []task{holdFileTask("write", operations.Hold, isHeld)},
+		describe: describeHold, verify: "The host is read again.", undo: "Remove the file of the hold.",
+	},
+	{
+		id: LiftHold, title: "Lift the hold of {node}", level: actions.LevelNode, does: effect.Adjusts, beside: true,
+		tasks:    []task{holdFileTask("rm", operations.Lift, isLifted)},
+		describe: func(c *hostCase, p *actions.Plan) { p.AddEffect(c.node.Name + " can be started again.") },
+		verify:   "The host is read again.", undo: "Stop the server, and hold it.",
+	},
+}
+
+func holdFileTask(verb string, op operations.Operation, verify func(*hostCase) (actions.Stage, string)) task {
+	lines := func(c *hostCase) ([]string, error) { return []string{verb + " " + c.holdFile()}, nil }
+	return task{lines: lines, run: runOperation(op), verify: verify}
+}
+
 // holds reports whether the plan places a hold, where it can.
 func (c *hostCase) holds() bool {
 	row := c.subject.row
@@ -42,7 +62,7 @@ func (c *hostCase) holds() bool {
 	if row.endsServer() {
 		return c.subject.order.Hold || c.lost(c.node.ID) || HasDiverged(c.Snapshot, c.node.ID)
 	}
-	return row.id == holdID || row.replaces || row.copies
+	return row.id == holdID || row.id == HoldAtOnce || row.replaces || row.copies
 }
 
 // holdFile returns the files that the plan may write or remove, or "". It is the same for all its tasks.
@@ -99,6 +119,13 @@ func isHeld(c *hostCase) (actions.Stage, string) {
 		return actions.Done, c.node.Name + " cannot be held."
 	}
 	return actions.Wrong, "Puppet or a reboot can still start " + c.node.Name + "."
+}
+
+func isLifted(c *hostCase) (actions.Stage, string) {
+	if c.state().Hold != "" {
+		return actions.Wrong, humanize.Join(c.node.Name+" is still held.", c.unfinished())
+	}
+	return actions.Done, c.node.Name + " is no longer held."
 }
 
 // givingUp returns a task that ends a server so that its data stays as it is, and its own writes are safe.

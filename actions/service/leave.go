@@ -37,6 +37,8 @@ func ifInPrimary(f nodes.Check) hostCheck {
 			return actions.Require(true, found.Text, "does not matter: its side is given up")
 		case c.Primary() == nil:
 			return actions.Require(true, found.Text, "does not matter: "+c.node.Name+" is outside the Primary Component")
+		case c.AwaitsDonor(c.node.ID):
+			return actions.Require(true, found.Text, "does not matter: "+c.node.Name+" only waits for a donor")
 		case c.lastMustRestart():
 			return actions.Require(true, found.Text, "does not matter: "+c.node.Name+" is the last member")
 		}

@@ -38,6 +38,7 @@ type hostRow struct {
 	// allHosts rereads every node's host before each task, not just this node's.
 	allHosts   bool
 	concurrent bool // see actions.Action
+	beside     bool // it touches neither the server nor its data, so it takes no lock and holds up no other run
 	replaces   bool // an SST replaces the node's data
 	copies     bool // the first task keeps a copy of that
 	drains     bool // the first task takes the node out at the load balancers
@@ -64,8 +65,11 @@ type task struct {
 // hostRows lists every operation in menu order.
 var hostRows = slices.Concat(serviceRows, fileRows, bootstrapRows)
 
+// allRows also has those that only a recovery orders.
+var allRows = slices.Concat(hostRows, besideRows)
+
 func hostRowOf(id string) *hostRow {
-	return lists.Find(hostRows, func(r *hostRow) bool { return r.id == id })
+	return lists.Find(allRows, func(r *hostRow) bool { return r.id == id })
 }
 
 // IsAction reports whether an action is an operation on a host.
@@ -89,6 +93,9 @@ const (
 
 	Bootstrap        = "bootstrap"
 	MarkAndBootstrap = "mark-bootstrap"
+
+	HoldAtOnce = "hold-at-once"
+	LiftHold   = "lift-hold"
 )
 
 // hostSubject is what a plan for a node's host works on.
@@ -160,10 +167,10 @@ func (c *hostCase) reading() *inventory.Reading { return c.subject.Reading(c.nod
 func (c *hostCase) state() *host.State { return c.reading().State }
 
 func init() {
-	for _, r := range hostRows {
+	for _, r := range allRows {
 		actions.Register(&actions.Action{
 			ID: r.id, Replan: replan, Execute: execute, Verify: verify, Release: unlock,
-			Exclusive: true, Concurrent: r.concurrent,
+			Exclusive: !r.beside, Concurrent: r.concurrent || r.beside,
 		})
 	}
 }

@@ -90,7 +90,7 @@ func (f *Facts) mayBeKept(m *Member) bool {
 		partners := f.Members.WithIDs(p.Sides[side].Nodes).where(func(o *Member) bool { return !o.ChosenAgainst })
 		return len(partners) > 0 && !slices.ContainsFunc(partners, func(o *Member) bool { return !o.Empty })
 	}
-	return !m.ChosenAgainst || slices.ContainsFunc(f.Partings, standsForSide)
+	return !m.ChosenAgainst || m.NewBackup || slices.ContainsFunc(f.Partings, standsForSide)
 }
 
 // within returns what is left of some sides without the nodes that are not among those given.

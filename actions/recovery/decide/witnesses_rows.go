@@ -39,6 +39,9 @@ func restoredBackup(f *Facts, all Members) *Conflict {
 		return nil
 	}
 	c.Title = "Which side do you keep? A backup was restored on " + restored.names()
+	if again := restored.where(func(n *Member) bool { return n.NewBackup }); len(again) > 0 {
+		c.Means += " Somebody has given up " + again.names() + ", but that may have been before the restore."
+	}
 	if at := restored[0].Backup; at.Seqno >= 0 && len(backups.Keys) == 1 {
 		c.Fork = model.N(at.Seqno + 1)
 	}

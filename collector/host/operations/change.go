@@ -215,7 +215,11 @@ func (c *Change) checkFiles(r *target) error {
 	}
 	// The files to be changed do not count as proof that this is a data directory.
 	proves := func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }
-	if !slices.ContainsFunc(host.DataMarks, proves) {
+	isOther := func(name string) bool { return name != "" && name != host.GrastateFile }
+	// An empty node whose start has failed can have that one file, and renaming it loses nothing.
+	renamesOnlyFile := c.creates != "" && slices.Equal(c.files, []string{host.GrastateFile}) &&
+		!slices.ContainsFunc(names, isOther)
+	if !slices.ContainsFunc(host.DataMarks, proves) && !renamesOnlyFile {
 		return r.refuse("not-data", c.dir+" does not look like a server's data: it has none of "+
 			strings.Join(host.DataMarks, ", "))
 	}

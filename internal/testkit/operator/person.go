@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/errorlog"
 )
@@ -297,7 +298,7 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 		p.started()
 	}
 	p.await(run)
-	p.stopsWrites = false
+	p.stopsWrites = p.stopsWrites && m.Order.Action == service.Stop // that may come between the answer and its step
 	result := run.Result()
 	p.note(result.Stage.String() + ": " + result.Text)
 	p.lastProgress = time.Now()

@@ -33,7 +33,8 @@ const (
 	// declared makes the node serve after a person has declared the others dead. They were only cut off, and have served
 	// all along.
 	declared eventKind = "declared"
-	hold     eventKind = "hold" // a person keeps the node in recover, and leaves as soon as a node is held
+	hold     eventKind = "hold"   // a person keeps the node in recover, and leaves as soon as a stopped node is held
+	choose   eventKind = "choose" // the same, but as soon as any node is held
 )
 
 func (e event) String() string { return strings.TrimSpace(string(e.kind) + " " + e.node) }
@@ -59,6 +60,8 @@ func parseHistory(text string) (h history) {
 func (h history) has(kind eventKind) bool {
 	return slices.ContainsFunc(h, func(e event) bool { return e.kind == kind })
 }
+
+func (h history) hasChoice() bool { return h.has(hold) || h.has(choose) }
 
 // machines are three hosts, simulated or real.
 type machines interface {
@@ -164,7 +167,7 @@ func nextEvents(s *state) (all []event) {
 		add(!n.held && !n.cut && s.servesWithout(i), sst)
 		add(!s.history.has(restore), restore)
 		add(len(s.history) == 0, declared)
-		add(!s.history.has(hold) && !s.partitioned() && s.contested(), hold)
+		add(!s.history.hasChoice() && !s.partitioned() && s.contested(), hold, choose)
 	}
 	if len(s.history) == 0 {
 		all = append(all, event{kind: garbd}, event{kind: rsync})

@@ -60,6 +60,10 @@ func recoverOnce(t *testing.T, before *state, a answers) *outcome {
 			}
 		}
 		stuck := p.recover(s.t.Context())
+		if a.cutAt > 0 && a.cutAt == len(p.acted) && p.acted[a.cutAt-1] == "held-member" {
+			pause(regroupTime) // that step takes no time, so the power has failed after the end
+			stuck = p.recover(s.t.Context())
+		}
 		if s.slow.killedAtWork {
 			o.harm = killedAtWork
 		}
@@ -69,6 +73,9 @@ func recoverOnce(t *testing.T, before *state, a answers) *outcome {
 			pause(regroupTime)
 		}
 		o.stuck = stuck != recovered || s.Unhealthy(threeNodes) != ""
+		if !o.stuck && slices.ContainsFunc(threeNodes, func(node string) bool { return isHeld(s, node) }) {
+			o.harm = holdLeft
+		}
 		o.transcript, o.offered, o.givenUp, o.proven = p.transcript(), p.offered, p.givenUp, p.end == "whole"
 		o.asked = p.hasChosen()
 		if len(o.choices) > 0 {
@@ -91,6 +98,7 @@ const (
 	deadEnd        fault = "dead end"
 	killedAtWork   fault = "a server is killed while it flushes"
 	writesStopped  fault = "all writes stop again without a question"
+	holdLeft       fault = "done, and a node is still held"
 	rowsDiffer     fault = "done, and the rows differ"
 	namedNotKept   fault = "the data of the node that was named is not kept"
 	choiceUndone   fault = "an earlier choice is undone without a question"

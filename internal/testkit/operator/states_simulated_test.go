@@ -128,8 +128,8 @@ func (s *staged) do(e event) {
 		s.slow.stage(e)
 	case declared:
 		s.declareOthersDead(e.node)
-	case hold:
-		s.holdOthers(e.node)
+	case hold, choose:
+		s.holdOthers(e.node, e.kind == choose)
 	default:
 		s.t.Fatalf("no such event: %s", e)
 	}
@@ -145,12 +145,14 @@ func (s *staged) write(node string) {
 	s.act(demo.Action{Do: demo.Set, Node: "!" + node, Text: "wsrep_reject_queries=NONE"})
 }
 
-// holdOthers has a person keep a node, and leave once that has led to a hold.
-func (s *staged) holdOthers(node string) {
+// holdOthers has a person keep a node, and leave once that has led to a hold: of any node if early, and else of a
+// stopped one.
+func (s *staged) holdOthers(node string, early bool) {
 	p := s.newPerson(node)
 	p.leaves = func(c *Console) bool {
 		now := c.Runner.Latest()
-		if !p.hasChosen() || !slices.ContainsFunc(threeNodes, func(n string) bool { return isHeld(s, n) }) {
+		isSetAside := func(n string) bool { return isHeld(s, n) && (early || s.status(n) == nil) }
+		if !p.hasChosen() || !slices.ContainsFunc(threeNodes, isSetAside) {
 			return false
 		}
 		for _, n := range now.Nodes {
@@ -214,6 +216,7 @@ func (s *staged) cutPowerAt(step int) func() {
 			return
 		}
 		pause(3 * time.Second)
+		s.slow.loseAll()
 		s.do(event{kind: crash})
 		for _, node := range threeNodes {
 			s.run(node, "systemctl", "start", "--no-block", "mariadb")

@@ -35,6 +35,13 @@ func (s *slowSteps) stage(e event) {
 	s.flushing, s.until = e.node, time.Now().Add(flushTime)
 }
 
+// loseAll is a power cut.
+func (s *slowSteps) loseAll() {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.flushing = ""
+}
+
 // around changes what galeratop is told by the hosts.
 func (s *slowSteps) around(run transport.Through, dataDir func(string) string) transport.Through {
 	return func(ctx context.Context, node string, argv []string, stdout, stderr io.Writer) (int, error) {

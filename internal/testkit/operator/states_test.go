@@ -45,6 +45,15 @@ var knownHistories = []string{
 	"alone db1, crash db2, sst db1",
 	"crash, wipe db1, alone db1",
 	"flush db3",
+	"declared db1, restore db2, alone db2, heal",
+	"declared db1, stop db1, alone db2, heal",
+	"declared db1, crash, restore db2, heal",
+	"alone db1, restore db2, hold db2",
+	"alone db1, hold db1, sst db1",
+	"alone db1, choose db1, sst db1",
+	"alone db1, choose db2, cut db2, heal",
+	"alone db1, crash db2, alone db1",
+	"crash, wipe db1, restore db2",
 	"rsync, stop db3, stop db2, wipe db2, wipe db3",
 }
 
@@ -94,7 +103,7 @@ func enumerate(t *testing.T, events int) []*state {
 			key := fmt.Sprint(s.key(), s.history.has(rsync), s.history.has(flush))
 			old := seen[key]
 			seen[key] = true
-			return old || (s.history.has(hold) && s.named == "")
+			return old || (s.history.hasChoice() && s.named == "")
 		})
 		all = append(all, newest...)
 	}
@@ -163,10 +172,20 @@ func recoverInEveryWay(t *testing.T, s *state) (all []*outcome) {
 		}
 		all = append(all, ways...)
 	}
-	// The history picks the step, so that the states together cover all kinds of steps.
-	if steps := all[0].steps; steps > 0 {
-		cutAt := 1 + int(crc32.ChecksumIEEE([]byte(s.String())))%steps
+	for _, cutAt := range stepsToCut(s, all[0].steps) {
 		all = append(all, recoverOnce(t, s, answers{wants: s.named, cutAt: cutAt}))
+	}
+	return all
+}
+
+// stepsToCut returns all steps in a long run. Otherwise the history picks one, so that the states together cover all
+// kinds of steps.
+func stepsToCut(s *state, steps int) (all []int) {
+	picked := int(crc32.ChecksumIEEE([]byte(s.String()))) % max(steps, 1)
+	for i := range steps {
+		if i == picked || *depth > 2 || *onlyHistory != "" {
+			all = append(all, i+1)
+		}
 	}
 	return all
 }
