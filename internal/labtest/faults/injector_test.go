@@ -136,6 +136,10 @@ func (r *staging) session(n *cluster.Node, user string, do func(*sql.Conn) error
 
 func runAll(ctx context.Context, conn *sql.Conn, statements []string) (err error) {
 	for i := 0; i < len(statements) && err == nil; i++ {
+		if statements[i] == clientPause {
+			time.Sleep(50 * time.Millisecond)
+			continue
+		}
 		_, err = conn.ExecContext(ctx, statements[i])
 	}
 	return err
@@ -188,8 +192,12 @@ func (r *staging) repeat(n *cluster.Node, clients int, pause time.Duration, tran
 
 var loads = []string{
 	"INSERT INTO orders (item) VALUES (#); UPDATE stock SET n = n + 1 WHERE id = #",
-	"BEGIN; UPDATE stock SET n = n - 1 WHERE id = #; INSERT INTO orders (item) VALUES (#); DO SLEEP(0.05); COMMIT",
+	"BEGIN; UPDATE stock SET n = n - 1 WHERE id = #; INSERT INTO orders (item) VALUES (#); " + clientPause + "; COMMIT",
 }
+
+// clientPause keeps a transaction open. SLEEP would add a fault of its own: if a schema change aborts a sleeping
+// client, MariaDB 10.11 sometimes hangs with the lock.
+const clientPause = "-- the client pauses"
 
 // injected is a fault or a bystander, with its node.
 type injected struct {
