@@ -115,7 +115,7 @@ func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
 
 // Open is Load for a path.
 func Open(path string) (*Saved, error) {
-	file, err := os.Open(path)
+	file, err := bounded.Open(path)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func Open(path string) (*Saved, error) {
 
 // LossesIn returns the Losses of a file without reading its transactions, or none if it is no such file.
 func LossesIn(path string) []string {
-	file, err := os.Open(path)
+	file, err := bounded.Open(path)
 	if err != nil {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/lazy"
 )
 
@@ -75,7 +76,7 @@ func open(path string) (io.ReadCloser, error) {
 	if info, err := os.Stat(path); err == nil && info.Mode()&os.ModeDevice != 0 {
 		return nil, errors.New("it is a device, not a log") // NULs are skipped, so /dev/zero would never end.
 	}
-	return os.Open(path)
+	return bounded.Open(path)
 }
 
 const maxFiles = 5000

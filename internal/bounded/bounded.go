@@ -37,7 +37,7 @@ func (r *reader) Read(p []byte) (int, error) {
 
 // ReadFile is os.ReadFile with a limit. Its errors are of the type *os.PathError.
 func ReadFile(path string, limit int64) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := Open(path)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/ddlimpact"
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl/script"
 	"github.com/galeratop/galeratop/ui/config"
@@ -149,7 +149,7 @@ func readStatements(std *streams, o *ddlOptions) ([]script.Statement, error) {
 	case o.file == "":
 		in = strings.NewReader(strings.Join(o.execute, "\n;"))
 	case o.file != "-":
-		file, err := os.Open(o.file)
+		file, err := bounded.Open(o.file)
 		if err != nil {
 			return nil, err
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -98,7 +99,7 @@ func Copies(paths ...string) (*Source, error) {
 		Name:    model.Printable(strings.Join(paths, ", "), 200),
 		caches:  func(context.Context) ([]string, error) { return caches, nil },
 		binlogs: func(context.Context) ([]string, error) { return binlogs, nil },
-		open:    func(_ context.Context, file string) (io.ReadCloser, error) { return os.Open(file) },
+		open:    func(_ context.Context, file string) (io.ReadCloser, error) { return bounded.Open(file) },
 	}, nil
 }
 
