@@ -51,6 +51,7 @@ type bundle struct {
 
 	// The summary is derived from these.
 	firstSnapshot time.Time
+	earliest      time.Time               // of all snapshots; not that of the first if the clock was set back
 	troubles      []trouble               // the findings that hurt clients
 	watched       map[model.FindingID]int // where those of the last snapshot are in troubles
 	account       timeline.Account
@@ -167,6 +168,9 @@ func (b *bundle) cover(s *model.Snapshot) {
 		what := "the recorder's clock was set back from " + b.last.At.Local().Format(time.DateTime) +
 			": what it saw until then came before this row"
 		b.entries = append(b.entries, entry{at: s.At, source: sourceSelf, what: what})
+	}
+	if b.last == nil || s.At.Before(b.earliest) {
+		b.earliest = s.At
 	}
 	if s.At.Before(b.From) {
 		b.From = s.At

@@ -19,7 +19,7 @@ const mostDeeds = 6
 func (b *bundle) summary() string {
 	all := b.incidents()
 	if len(all) == 0 && b.unreadLogs != nil {
-		return "No incident was seen from " + b.clock(b.firstSnapshot) + " on. " +
+		return "No incident was seen from " + b.clock(b.earliest) + " on. " +
 			"Not all error logs could be read, so one may be missing.\n\n"
 	}
 	if len(all) == 0 {
