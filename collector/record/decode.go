@@ -16,6 +16,40 @@ var errNoSnapshot = errors.New("has a line that is not a snapshot")
 type partDecoder struct {
 	nodes   map[string]*carried // by ID
 	threads int                 // in all of them
+
+	samplesOnly bool // see Reader
+}
+
+// bareLine is a line whose fields hide those of the diagnosis.
+type bareLine struct {
+	line
+	Nodes      []bareNode `json:"nodes"`
+	Components skipped    `json:"components"`
+	Flow       skipped    `json:"flow"`
+	Findings   skipped    `json:"findings"`
+	NotSeen    skipped    `json:"not_seen"`
+}
+
+type bareNode struct {
+	*model.Node
+	Found skipped `json:"found"`
+}
+
+type skipped struct{}
+
+func (*skipped) UnmarshalJSON([]byte) error { return nil }
+
+func (d *partDecoder) parse(row []byte) (line, error) {
+	bare := bareLine{line: line{Snapshot: &model.Snapshot{}}}
+	if !d.samplesOnly {
+		err := json.Unmarshal(row, &bare.line)
+		return bare.line, err
+	}
+	err := json.Unmarshal(row, &bare)
+	for _, n := range bare.Nodes {
+		bare.Snapshot.Nodes = append(bare.Snapshot.Nodes, n.Node)
+	}
+	return bare.line, err
 }
 
 // carried is what the next line may leave out of a node's sample.
@@ -28,8 +62,8 @@ func (d *partDecoder) decode(row []byte) (*model.Snapshot, error) {
 	if err := checkLine(row); err != nil {
 		return nil, err
 	}
-	l := line{Snapshot: &model.Snapshot{}}
-	if json.Unmarshal(row, &l) != nil || slices.Contains(l.Nodes, nil) {
+	l, err := d.parse(row)
+	if err != nil || slices.Contains(l.Nodes, nil) {
 		return nil, errNoSnapshot
 	}
 	if l.Version != model.SnapshotVersion {

@@ -84,7 +84,7 @@ type outline struct {
 }
 
 func outlineOf(row []byte) (_ outline, isSnapshot bool) {
-	// top tries each slow log as a recording first, and a decoder is slow to refuse millions of lines.
+	// top tries most files as a recording first, and a decoder is slow to refuse millions of lines.
 	if !bytes.HasPrefix(bytes.TrimSpace(row), []byte("{")) {
 		return outline{}, false
 	}

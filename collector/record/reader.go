@@ -28,6 +28,8 @@ type Reader struct {
 	unzip *zstd.Decoder
 	// Damage is why some of the file was skipped, or nil.
 	Damage error
+	// SamplesOnly leaves out what was concluded from the samples, which is nearly half of a recording.
+	SamplesOnly bool
 }
 
 var (
@@ -198,7 +200,7 @@ func (r *Reader) lines(p *partRef) iter.Seq2[*model.Snapshot, error] {
 			yield(nil, err)
 			return
 		}
-		d := partDecoder{nodes: map[string]*carried{}}
+		d := partDecoder{nodes: map[string]*carried{}, samplesOnly: r.SamplesOnly}
 		for row := range bytes.Lines(text) {
 			s, err := d.decode(row)
 			if err != nil {

@@ -77,6 +77,20 @@ func all(t *testing.T, path string) (out []*model.Snapshot, troubles int) {
 	return out, troubles
 }
 
+func TestSamplesOnlyHasTheSameSamples(t *testing.T) {
+	path := written(t, 100)
+	whole, _ := all(t, path)
+	r := opened(t, path)
+	r.SamplesOnly = true
+	bare := slices.Collect(r.Between(time.Time{}, time.Time{}, func(err error) { t.Error(err) }))
+	same := func(a, b *model.Node) bool { return a.ID == b.ID && reflect.DeepEqual(a.Sample, b.Sample) }
+	if !slices.EqualFunc(bare, whole, func(a, b *model.Snapshot) bool {
+		return a.At.Equal(b.At) && len(a.Nodes) > 0 && slices.EqualFunc(a.Nodes, b.Nodes, same)
+	}) {
+		t.Errorf("%d snapshots do not have the samples of the %d whole ones", len(bare), len(whole))
+	}
+}
+
 func TestWhatWasWrittenIsRead(t *testing.T) {
 	got, troubles := all(t, written(t, 100))
 	if len(got) != 100 || troubles > 0 {

@@ -32,6 +32,9 @@ var rowError = regexp.MustCompile(`\b(?:(?:Could not execute|Error executing|fai
 
 // cutRowError masks such a message from its first quote on.
 func cutRowError(text string) string {
+	if !strings.Contains(text, "'") { // the expression is slow to fail, and each snapshot has many such texts
+		return text
+	}
 	if found := rowError.FindStringIndex(text); found != nil {
 		return text[:found[1]-1] + "?"
 	}

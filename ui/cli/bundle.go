@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/bundle"
 	"github.com/galeratop/galeratop/ui/config"
@@ -123,7 +124,7 @@ func bundleFromRecording(o *bundleOptions, s *bundle.Source, skipped func(error)
 	if r.Damage != nil {
 		skipped(r.Damage)
 	}
-	s.Past = r.Between(s.Since, to, skipped)
+	s.Past = safe.Ahead(r.Between(s.Since, to, skipped), 4)
 	return r.Close, nil
 }
 

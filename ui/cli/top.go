@@ -160,6 +160,7 @@ func rankRecording(ctx context.Context, path string, r *record.Reader, o *topOpt
 	if !period.To.IsZero() {
 		period.To = period.To.Add(time.Millisecond)
 	}
+	r.SamplesOnly = true
 	readAny, skipped := false, error(nil)
 	for s := range r.Between(period.From, period.To, func(err error) { skipped = err }) {
 		readAny = true

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -23,6 +24,7 @@ import (
 	"github.com/galeratop/galeratop/collector/slowlog"
 	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli/top"
 	"github.com/galeratop/galeratop/ui/config"
@@ -52,7 +54,7 @@ func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions)
 		info, err := os.Stat(s.Name)
 		return err != nil || !info.Mode().IsRegular()
 	})
-	if len(sources) == 1 && rereadable {
+	if len(sources) == 1 && rereadable && !beginsAsSlowLog(sources[0].Name) {
 		if r, err := record.Open(sources[0].Name); err == nil {
 			defer r.Close()
 			return rankRecording(ctx, sources[0].Name, r, o)
@@ -78,6 +80,17 @@ func rankFiles(ctx context.Context, std *streams, paths []string, o *topOptions)
 		l.read(ctx, s)
 	}
 	return l.result(ctx)
+}
+
+// beginsAsSlowLog saves the search for a recording, which reads all of a file that has none.
+func beginsAsSlowLog(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	start, _ := io.ReadAll(io.LimitReader(file, 4<<10))
+	return bytes.Contains(start, []byte("\n# Query_time: "))
 }
 
 func rankLogsOnHosts(
@@ -278,7 +291,19 @@ func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowl
 		return err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	return slowlog.Read(l.progress.reading(ctx, s.Name, file), l.options.zone.Location, l.server.version, each)
+	entries := func(yield func(slowlog.Entry) bool) {
+		in, wanted := l.progress.reading(ctx, s.Name, file), true
+		err = slowlog.Read(in, l.options.zone.Location, l.server.version, func(e *slowlog.Entry) {
+			own := *e
+			own.Text = bytes.Clone(e.Text)
+			wanted = wanted && yield(own)
+		})
+	}
+	var e slowlog.Entry
+	for e = range safe.Ahead(entries, 64) { // a statement can have a megabyte
+		each(&e)
+	}
+	return err
 }
 
 func (l *slowLogs) result(ctx context.Context) (*top.Ranking, error) {
