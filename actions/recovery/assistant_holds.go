@@ -13,9 +13,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// The steps take one node at a time, and one can take minutes. A reboot in between would start the other nodes, so their
-// holds are placed beside the first step. They cannot be a step of their own: a host that hangs must not keep clients
-// on the wrong side.
+// The steps take one node at a time, and one can take minutes. A reboot in between would start the other nodes, so
+// their holds are placed beside the first step. They cannot be a step of their own: a host that hangs must not keep
+// clients on the wrong side.
 
 // holdTask is what a step means for the hold of another node.
 type holdTask struct {
@@ -26,7 +26,7 @@ type holdTask struct {
 
 // isDue reports whether a host, as it is now, needs the hold and can get it.
 func (t holdTask) isDue(s *model.Snapshot, r *inventory.Reading) bool {
-	if r.Err != nil || r.State.Empty || r.State.Held() || r.NoHold != nil || r.Service.HoldFile() == "" {
+	if !takesHold(r) || r.State.Empty || r.State.Held() {
 		return false
 	}
 	// A stopped node may have been kept only because its position is still unknown.
@@ -34,14 +34,19 @@ func (t holdTask) isDue(s *model.Snapshot, r *inventory.Reading) bool {
 	return t.covered || s.GivenUp(t.node) || mayDiffer
 }
 
+func takesHold(r *inventory.Reading) bool {
+	return r != nil && r.Err == nil && r.NoHold == nil && r.Service.HoldFile() != ""
+}
+
 // announceHolds tells somebody who takes over what their first step does beside its plan.
 func announceHolds(e *Evidence, m *steps.Move) {
-	if m.Kind != steps.Act || !e.hasHostAccess() || !e.Snapshot.GivenUp(m.Node) {
+	if m.Kind != steps.Act || !e.Snapshot.GivenUp(m.Node) || !takesHold(e.Readings[m.Node]) {
 		return
 	}
 	others := newWorld(e).where(func(n *node) bool {
 		mayDiffer := n.fate.GivenUp || n.state == unread || n.hasBackup()
-		return n.ID != m.Node && mayDiffer && !n.isHeld() && !slices.Contains(m.Covers, holdOrder(n))
+		isNamed := n.ID == m.Node || slices.Contains(m.Covers, holdOrder(n))
+		return mayDiffer && !isNamed && !n.mayBeHeld()
 	})
 	if len(others) > 0 {
 		m.Will = append(m.Will, names(others)+" "+humanize.Agree(len(others), "is", "are")+

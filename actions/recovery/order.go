@@ -15,7 +15,7 @@ import (
 // IDs of actions that moves use; package service has those of the other host actions.
 const (
 	opBootstrapAnew = "bootstrap-anew"
-	opHold          = "hold"
+	opHold          = service.Hold
 	opMakePrimary   = "make-primary"
 	opReconnect     = "reconnect"
 	opStopSQL       = "stop"

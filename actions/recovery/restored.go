@@ -34,7 +34,8 @@ func backupUnread(w *world) *steps.Move {
 			continue
 		}
 		// In a full crash, the positions of all others are recovered together.
-		if w.mayKeepBackup(n) && (len(w.primaries) == 1 || n.chosenAgainst) && refuseOwnDisk(n) == nil {
+		comesAnyway := len(w.primaries) == 0 && !n.chosenAgainst
+		if w.mayKeepBackup(n) && !comesAnyway && refuseOwnDisk(n) == nil {
 			return w.askPosition([]*node{n}, "A backup was restored on "+n.Name+". Its position shows what it lacks.")
 		}
 	}

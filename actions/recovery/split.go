@@ -244,8 +244,8 @@ func (w *world) givenUpBy(o steps.Order) []string {
 	return nil
 }
 
-// joinedLosers returns the nodes that were kept, but have since joined the side that is given up, and not the named node.
-// Their transfer has given them its writes.
+// joinedLosers returns the nodes that were kept, but have since joined a side that is given up and lacks the named
+// node. Their transfer has given them its writes.
 func (w *world) joinedLosers() []string {
 	return ids(w.where(func(n *node) bool {
 		c := w.ComponentOf(n.ID)

@@ -117,7 +117,7 @@ func TestANodeThatIsGivenUpIsHeldFromItsStopUntilItsSST(t *testing.T) {
 			actiontest.Must(t, err)
 			return exit == 0
 		}
-		for _, step := range []struct{ node, id string }{{"db2", Stop}, {"db3", holdID}} {
+		for _, step := range []struct{ node, id string }{{"db2", Stop}, {"db3", Hold}} {
 			if result, _ := c.RunPlan(allowed(c, step.node, step.id)); result.Stage != actions.Done || startsByHand(step.node) {
 				t.Fatalf("%s is not held: %+v", step.node, result)
 			}

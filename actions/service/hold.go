@@ -14,11 +14,9 @@ import (
 // A stopped node does not stay stopped: Puppet starts it, or a reboot does. If it has data of its own, an SST then
 // destroys that, and an IST mixes it with the cluster's.
 
-const holdID = "hold"
-
 // holdRow does for a node that is stopped already what the stop does for one that is given up.
 var holdRow = &hostRow{
-	id: holdID, name: "Hold", title: "Keep everybody from starting {node}",
+	id: Hold, name: "Hold", title: "Keep everybody from starting {node}",
 	about: "keeps Puppet or a reboot from starting it, and saves the writes that only it has", level: actions.LevelNode,
 	does: effect.Adjusts, checks: []hostCheck{serverStopped},
 	tasks: []task{{
@@ -62,7 +60,7 @@ func (c *hostCase) holds() bool {
 	if row.endsServer() {
 		return c.subject.order.Hold || c.lost(c.node.ID) || HasDiverged(c.Snapshot, c.node.ID)
 	}
-	return row.id == holdID || row.id == HoldAtOnce || row.replaces || row.copies
+	return row.id == Hold || row.id == HoldAtOnce || row.replaces || row.copies
 }
 
 // holdFile returns the files that the plan may write or remove, or "". It is the same for all its tasks.

@@ -19,7 +19,7 @@ type managedWay struct {
 // managedWays lacks the operations that only touch files.
 var managedWays = map[string]managedWay{
 	Start: {playbook.Start, operations.Start}, Stop: {playbook.Hold, operations.Stop}, Kill: {playbook.Restart, operations.Kill},
-	Restart: {playbook.Restart, operations.Restart}, Upgrade: {task: playbook.Hold}, holdID: {task: playbook.Hold},
+	Restart: {playbook.Restart, operations.Restart}, Upgrade: {task: playbook.Hold}, Hold: {task: playbook.Hold},
 	HoldAtOnce: {task: playbook.Hold}, LiftHold: {task: playbook.Hold},
 	ForceSST: {playbook.Rebuild, operations.Start}, ForceSSTWithCopy: {playbook.Rebuild, operations.Start}, ForceSSTAnew: {playbook.Rebuild, operations.Start},
 	Bootstrap: {playbook.Force, operations.Bootstrap}, MarkAndBootstrap: {playbook.Force, operations.Bootstrap}, MarkSafe: {task: playbook.Force},

@@ -77,7 +77,7 @@ var hostRefusals = []struct {
 	}, "donor-damaged: db3"},
 	{Start, func(m *machines) { down(m); m.state(1).Hold = "/hold.conf" }, "held"},
 	{Restart, func(m *machines) { m.state(1).Hold = "/hold.conf" }, "held"},
-	{holdID, func(*machines) {}, "server-answers"},
+	{Hold, func(*machines) {}, "server-answers"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(1).Failed.Value.Text = "it says why" }, "start-failed"},
 	{Start, func(m *machines) { down(m); m.state(1).Disk.Value.Free = 0 }, "disk-full: /var/lib/mysql"},
 	{ForceSST, func(m *machines) { down(m); m.state(1).Disk.Value.Free, m.state(2).Data.Value.Size = 0, 1<<30 }, "disk-full"},

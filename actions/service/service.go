@@ -94,6 +94,7 @@ const (
 	Bootstrap        = "bootstrap"
 	MarkAndBootstrap = "mark-bootstrap"
 
+	Hold       = "hold"
 	HoldAtOnce = "hold-at-once"
 	LiftHold   = "lift-hold"
 )

@@ -12,7 +12,7 @@ import (
 // ErrNoWriter ends the wait for a named pipe.
 var ErrNoWriter = errors.New("no program has opened this pipe for writing")
 
-// Open is os.Open for a file that a user names. That would wait for ever at a pipe without a writer, and ignore signals.
+// Open opens a file that a user names. os.Open would wait for ever at a pipe without a writer, and ignore signals.
 func Open(path string) (*os.File, error) { return openWithin(path, 5*time.Second) }
 
 func openWithin(path string, limit time.Duration) (*os.File, error) {

@@ -2,7 +2,9 @@ package procedures
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -55,7 +57,7 @@ func (p *stepProposal) About(e *console.Env) (lines []string) {
 	if m.Failed != "" {
 		lines = append(lines, e.RedactPlan(m.Failed))
 	}
-	if len(m.Covers) > 0 {
+	if slices.ContainsFunc(m.Covers, func(o steps.Order) bool { return o.Action != service.Hold }) {
 		lines = append(lines, "The next steps start without a question, unless one needs an SST.")
 	}
 	return lines
