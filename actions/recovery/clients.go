@@ -27,12 +27,15 @@ type balancing struct {
 	stoppedAt map[string]time.Time
 	declared  func(words string) bool
 	choseSide bool
+
+	hasStranded bool // see stranded
 }
 
 func newBalancing(w *world) *balancing {
 	return &balancing{
 		members: w.members, planner: w, snapshot: w.Snapshot, session: w.Session, journal: w.History,
 		triedAt: w.Choices.Tried, stoppedAt: w.Choices.StoppedAt, declared: w.declared, choseSide: w.Choices.Keep != "",
+		hasStranded: w.strandedJoiner() != nil,
 	}
 }
 
@@ -43,7 +46,7 @@ const part = "recovery"
 // and get them back as soon as they can serve. Neither holds the recovery up for good: what is refused or has failed is passed
 // over, and the last step says what is still out.
 func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Move {
-	if asksForSide(m) || l.session.ReadOnly || situation == steps.Blind || situation == strandedID {
+	if asksForSide(m) || l.session.ReadOnly || situation == steps.Blind {
 		return m
 	}
 	// A step that is planned now would pass over that balancer, or leave a node out there.
@@ -54,7 +57,7 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 		return out
 	}
 	for _, n := range l.members {
-		if back := l.giveBack(n, m); back != nil {
+		if back := l.giveBack(n, m); back != nil && l.mayOpen(situation, n) {
 			return back
 		}
 	}
@@ -65,6 +68,13 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 		m.Means = humanize.Join(append(out, m.Means)...)
 	}
 	return m
+}
+
+// mayOpen is false if the node would become the donor of a stranded joiner, or if an earlier recovery may have given
+// it up. The holds that show the latter are read with the logs.
+func (l *balancing) mayOpen(situation string, n *node) bool {
+	mayBeGivenUp := !l.choseSide && (situation == readingID || l.isHeldWithItsSide(n))
+	return !l.hasStranded && !mayBeGivenUp
 }
 
 // admitThroughServe returns the step that tells serve that the lost nodes are gone, if they outweigh the survivors. By

@@ -6,7 +6,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/actions/traffic"
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -38,30 +37,6 @@ func (l *balancing) reopens(n *node) bool {
 		return false
 	}
 	return l.choseSide || n.Hold != "" || len(l.losers()) > 0 || l.keptSideIsClosed(l.snapshot)
-}
-
-const strandedID = "stranded"
-
-// stranded stops a server that waits for a donor while all members are closed and desynced. It would wait for ever, or
-// lose its data without a copy as soon as one of them is opened.
-func stranded(w *world) *steps.Move {
-	const means = "A node that is desynced is no donor."
-	isOpen := func(n *node) bool { return n.state == inPrimary && (!n.isClosed(w.Snapshot) || !n.isDesyncedByHand()) }
-	for _, p := range w.primaries {
-		group := members(w.membersOf(p))
-		n := lists.Find(group, func(n *node) bool {
-			return slices.Contains([]nodeState{unread, unresponsive, isJoining}, n.state) && w.AwaitsDonor(n.ID)
-		})
-		if n == nil || !w.hasHostAccess() || slices.ContainsFunc(group, isOpen) {
-			continue
-		}
-		return w.stopOrKill(n, steps.Move{
-			Code: "no-donor", Found: rowsOf(w.members), Lossless: true,
-			Means: n.Name + " waits for a transfer, which may replace its data without a copy. " + means,
-			Will:  []string{n.Name + " serves no clients. Its data is compared with the others' before it starts again."},
-		})
-	}
-	return nil
 }
 
 func leaveWords(n *node) string { return "leave " + n.Name + " closed" }

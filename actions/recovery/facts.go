@@ -44,9 +44,11 @@ var decideStates = map[nodeState]decide.State{
 
 func memberOf(w *world, n *node) *decide.Member {
 	p := n.position
+	held := n.isHeld() || (w.Choices.Keep == "" && w.isHeldWithItsSide(n))
 	m := &decide.Member{
 		ID: n.ID, Name: n.Name, State: decideStates[n.state], Log: n.log,
-		ChosenAgainst: n.chosenAgainst, Dead: n.dead, Held: n.isHeld() && !w.Choices.ownHolds[n.ID],
+		ChosenAgainst: n.chosenAgainst, Dead: n.dead,
+		Held:  held && !w.Choices.ownHolds[n.ID],
 		Empty: n.isEmpty(), Contained: n.contained, Unusable: p.none != "", Usable: p.usable(),
 		History: n.history(p), Last: decide.Position(n.lastPosition()), LastView: n.lastMembers(), LeftLast: n.leftLast(),
 		Restored: n.whyRestored(), Outvoted: n.whyMayBeRight(), Unequal: n.Flaw(model.FlawUnequal),

@@ -134,6 +134,12 @@ func (n *node) mayBeHeld() bool {
 	return n.Hold != "" || n.heldAtOnce
 }
 
+// isHeldWithItsSide reports whether a node is Primary, and all such are held, as on a side that was given up.
+func (ms members) isHeldWithItsSide(n *node) bool {
+	isFree := func(o *node) bool { return !o.mayBeHeld() }
+	return n.state == inPrimary && !slices.ContainsFunc(ms.inState(inPrimary), isFree)
+}
+
 // heldMember lifts a hold that would only keep a member from its next start. The choice that placed it has ended, or
 // somebody has started the server past its unit.
 func heldMember(w *world) *steps.Move {

@@ -28,7 +28,7 @@ var Situations = []Situation{
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
 	{service.CodeLocked, "Somebody else is working on a node", lockedByOther},
 	{"rival", "Somebody else is working on the cluster", rival},
-	{strandedID, "A node waits for a donor, and all members are closed", stranded},
+	{"stranded", "A node waits for a donor, and all members are closed", stranded},
 	{"founded-alone", "A node was started as a separate cluster", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{readingID, "The error logs of the hosts are being read", awaitLogs},
