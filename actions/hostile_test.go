@@ -59,6 +59,8 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		for _, value := range values {
 			out = append(out, nodes.Plan(s.Snapshot, session, n.ID, id, value, s.readings...))
 		}
+	case id == service.HoldAtOnce:
+		out = append(out, service.PlanHoldAtOnce(s.Snapshot, session, n, nil))
 	case service.IsAction(id):
 		hosts := &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}}
 		for _, r := range s.readings {

@@ -107,6 +107,11 @@ func (e heldAtOnce) apply(c *Choices, _ time.Time) {
 	c.ownHolds[e.node], c.heldAtOnce[e.node] = c.ownHolds[e.node] || e.ownHold, true
 }
 
+// notHeldAtOnce says that it has failed.
+type notHeldAtOnce struct{ node string }
+
+func (e notHeldAtOnce) apply(c *Choices, _ time.Time) { delete(c.heldAtOnce, e.node) }
+
 // startedHistory has the positions of the nodes whose writes are all in a history that this console starts.
 type startedHistory struct{ contained map[string]host.Position }
 
@@ -157,6 +162,7 @@ func (e stepEnded) noteTried(c *Choices, at time.Time) {
 	}
 	if e.Action == service.LiftHold {
 		c.Tried[e.Order] = at
+		delete(c.heldAtOnce, e.Node)
 	}
 	if movesClients(e.Order) {
 		maps.DeleteFunc(c.Tried, func(o steps.Order, _ time.Time) bool { return o.Node == e.Node })

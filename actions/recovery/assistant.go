@@ -212,7 +212,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	}
 	a.startHolds(ctx, m)
 	if a.Hosts.Known() && !movesClients(*m.Order) { // a host that hangs must not keep clients on the wrong side
-		a.awaitHold(ctx, m.Order.Node)
+		a.awaitHolds(ctx, m.Order.Node) // a late hold would outlast the node's start
 		var recent time.Duration
 		if m.Agreed && m.Order.Action == service.Start { // the run reads its own host again, under the lock
 			recent = recentReading

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
@@ -19,19 +20,25 @@ import (
 
 // holdTask is what a step means for the hold of another node.
 type holdTask struct {
-	heldAtOnce
-	covered bool // the step has named it
-	chose   bool // the choice was made here
+	node    *model.Node
+	reading *inventory.Reading // the latest, or nil
+	certain bool               // the node is given up, or the step has named it
+	chose   bool               // the choice was made here
+	ownHold bool               // see stepEnded
 }
 
-// isDue reports whether a host, as it is now, needs the hold and can get it.
-func (t holdTask) isDue(s *model.Snapshot, r *inventory.Reading) bool {
-	if !takesHold(r) || r.State.Empty || r.State.Held() {
+// isDue reports whether the host, as far as it is known, needs the hold and can get it.
+func (t *holdTask) isDue() bool {
+	r := t.reading
+	switch {
+	case r == nil:
+		return t.certain
+	case !takesHold(r) || r.State.Empty || r.State.Held():
 		return false
 	}
 	// A stopped node may have been kept only because its position is still unknown.
 	mayDiffer := !r.State.Server.Value.Running && (t.chose || r.State.Backup)
-	return t.covered || s.GivenUp(t.node) || mayDiffer
+	return t.certain || mayDiffer
 }
 
 func takesHold(r *inventory.Reading) bool {
@@ -48,10 +55,14 @@ func announceHolds(e *Evidence, m *steps.Move) {
 		isNamed := n.ID == m.Node || slices.Contains(m.Covers, holdOrder(n))
 		return mayDiffer && !isNamed && !n.mayBeHeld()
 	})
-	if len(others) > 0 {
-		m.Will = append(m.Will, names(others)+" "+humanize.Agree(len(others), "is", "are")+
-			" held too, if given up or restored.")
+	if len(others) == 0 {
+		return
 	}
+	text := names(others) + " " + humanize.Agree(len(others), "is", "are") + " held too"
+	if slices.ContainsFunc(others, func(n *node) bool { return !n.fate.GivenUp && !n.hasBackup() }) {
+		text += ", if given up or restored"
+	}
+	m.Will = append(m.Will, text+".")
 }
 
 // startHolds places the holds that a step covers. The first step that acts on a choice looks at all nodes. A hold that
@@ -63,22 +74,26 @@ func (a *Assistant) startHolds(ctx context.Context, m *steps.Move) {
 	isFirst, chose := !a.holdsDone && s.GivenUp(m.Order.Node), choicesOf(a.entries).Keep != ""
 	a.holdsDone = a.holdsDone || isFirst
 	for _, n := range s.Members().Nodes {
-		task := holdTask{heldAtOnce{n.ID, !asksForSide(m.Instead)}, false, chose}
-		task.covered = slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: opHold})
+		covered := slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: opHold})
+		task := holdTask{
+			node: n, reading: a.readings[n.ID], certain: covered || s.GivenUp(n.ID), chose: chose,
+			ownHold: !asksForSide(m.Instead),
+		}
 		holdsItself := n.ID == m.Order.Node && !movesClients(*m.Order)
-		if a.Hosts.Known() && !holdsItself && (task.covered || isFirst) {
-			a.startHold(ctx, n, task)
+		mayBeDue := (covered || isFirst) && (task.certain || !n.Up()) && n.Hold == ""
+		if a.Hosts.Known() && mayBeDue && !holdsItself {
+			a.startHold(ctx, task)
 		}
 	}
 }
 
 // startHold runs a task after the earlier ones of its node. The caller holds the mutex.
-func (a *Assistant) startHold(ctx context.Context, n *model.Node, task holdTask) {
-	earlier, done, before := a.holding[n.ID], make(chan struct{}), a.readings[n.ID]
+func (a *Assistant) startHold(ctx context.Context, task holdTask) {
+	earlier, done := a.holding[task.node.ID], make(chan struct{})
 	if a.holding == nil {
 		a.holding = map[string]chan struct{}{}
 	}
-	a.holding[n.ID] = done
+	a.holding[task.node.ID] = done
 	safe.Go(func() {
 		defer close(done)
 		if earlier != nil {
@@ -86,37 +101,42 @@ func (a *Assistant) startHold(ctx context.Context, n *model.Node, task holdTask)
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), actions.InspectTimeout)
 		defer cancel()
-		a.holdAtOnce(ctx, a.Hosts.Poll(ctx, n, before, a.now), task)
+		a.holdAtOnce(ctx, task)
 	})
 }
 
-func (a *Assistant) holdAtOnce(ctx context.Context, r *inventory.Reading, task holdTask) {
-	s := a.Runner.Latest()
-	if !task.isDue(s, r) {
+func (a *Assistant) holdAtOnce(ctx context.Context, task holdTask) {
+	n := task.node
+	if flavourKnown := n.Sample != nil || takesHold(task.reading); !task.certain || !flavourKnown {
+		task.reading = a.Hosts.Poll(ctx, n, task.reading, a.now)
+	}
+	plan := service.PlanHoldAtOnce(a.Runner.Latest(), a.Session, n, task.reading)
+	if !task.isDue() || plan.Refusal() != "" { // as under a manager
 		return
 	}
-	plan := service.Plan(s, a.Session, actions.HostOrder{
-		ID: service.HoldAtOnce, Node: task.node, Hosts: a.Hosts, Readings: []*inventory.Reading{r},
-	})
-	if plan.Refusal() != "" { // as under a manager
-		return
+	note := func(e event) {
+		a.mutex.Lock()
+		defer a.mutex.Unlock()
+		a.remember(e)
 	}
-	a.mutex.Lock()
-	a.remember(task.heldAtOnce)
-	a.mutex.Unlock()
-	a.Runner.Start(ctx, plan).Result()
+	note(heldAtOnce{n.ID, task.ownHold}) // first, or a reading in between would take the hold for somebody else's
+	if a.Runner.Start(ctx, plan).Result().Stage != actions.Done {
+		note(notHeldAtOnce{n.ID})
+	}
 }
 
-// awaitHold keeps a step on a host from overtaking the hold there, which would then outlast the node's start.
-func (a *Assistant) awaitHold(ctx context.Context, node string) {
+// awaitHolds waits for the holds that are being placed on some nodes, or on all if none is named.
+func (a *Assistant) awaitHolds(ctx context.Context, nodes ...string) {
 	a.mutex.Lock()
-	done := a.holding[node]
+	holding := maps.Clone(a.holding)
 	a.mutex.Unlock()
-	if done == nil {
-		return
-	}
-	select {
-	case <-done:
-	case <-ctx.Done():
+	for id, done := range holding {
+		if nodes != nil && !slices.Contains(nodes, id) {
+			continue
+		}
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
 	}
 }

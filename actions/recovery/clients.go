@@ -73,7 +73,8 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 // mayOpen is false if the node would become the donor of a stranded joiner, or if an earlier recovery may have given
 // it up. The holds that show the latter are read with the logs.
 func (l *balancing) mayOpen(situation string, n *node) bool {
-	mayBeGivenUp := !l.choseSide && (situation == readingID || l.isHeldWithItsSide(n))
+	knowsChoice := l.choseSide || len(l.losers()) > 0
+	mayBeGivenUp := !knowsChoice && (situation == readingID || l.isHeldWithItsSide(n))
 	return !l.hasStranded && !mayBeGivenUp
 }
 

@@ -44,7 +44,7 @@ var decideStates = map[nodeState]decide.State{
 
 func memberOf(w *world, n *node) *decide.Member {
 	p := n.position
-	held := n.isHeld() || (w.Choices.Keep == "" && w.isHeldWithItsSide(n))
+	held := n.isHeld() || (len(w.Choices.Losers) == 0 && w.isHeldWithItsSide(n))
 	m := &decide.Member{
 		ID: n.ID, Name: n.Name, State: decideStates[n.state], Log: n.log,
 		ChosenAgainst: n.chosenAgainst, Dead: n.dead,

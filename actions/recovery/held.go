@@ -33,6 +33,7 @@ func (n *node) isExposed() bool {
 	return startable && !n.isEmpty() && !n.contained
 }
 
+// canHold reports whether the step of a hold has work to do. That includes saving the writes after a hold at once.
 func (n *node) canHold() bool {
 	hasWritesToSave := n.heldAtOnce && n.state == isStopped && !n.isEmpty()
 	return !n.holdTried && (n.isExposed() || hasWritesToSave) && n.reading.Service.HoldFile() != ""
@@ -78,7 +79,8 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 	return question
 }
 
-// outsideOfRunningSides leaves out the nodes that a start would only join to their own side. It would undo a restore.
+// outsideOfRunningSides leaves out the nodes that a start would only join to their own side, unless that would
+// undo a restore.
 func (ms members) outsideOfRunningSides(question *steps.Move) (out members) {
 	for _, side := range question.Sides {
 		nodes := ms.withIDs(side.Nodes)
@@ -143,6 +145,10 @@ func (ms members) isHeldWithItsSide(n *node) bool {
 // heldMember lifts a hold that would only keep a member from its next start. The choice that placed it has ended, or
 // somebody has started the server past its unit.
 func heldMember(w *world) *steps.Move {
+	isOut := func(n *node) bool { return !n.dead && n.state != inPrimary }
+	if len(w.losers()) == 0 && slices.ContainsFunc(w.members, isOut) { // the hold may be all that is left of a choice
+		return nil
+	}
 	for _, n := range w.inState(inPrimary) {
 		order := steps.Order{Node: n.ID, Action: service.LiftHold}
 		if _, tried := w.Choices.Tried[order]; tried || !n.fate.Kept || !n.mayBeHeld() {

@@ -24,7 +24,8 @@ func (n *node) hasBackup() bool { return n.state == isStopped && n.reading.State
 // backupUnread finds the position of a backup, without which it cannot be offered. Any other step would be in vain if
 // the backup is kept, and leave it open to a start meanwhile.
 func backupUnread(w *world) *steps.Move {
-	if len(w.primaries) > 1 || w.open != nil || w.Session.ReadOnly {
+	otherQuestion := w.open != nil && !w.open.is(decide.CodeHeld) // that hold may be from before this very question
+	if len(w.primaries) > 1 || otherQuestion || w.Session.ReadOnly {
 		return nil
 	}
 	for _, n := range w.inState(isStopped) {
@@ -42,8 +43,8 @@ func backupUnread(w *world) *steps.Move {
 	return nil
 }
 
-// mayKeepBackup is false only if the person here has decided against a node. An earlier decision may be from before the
-// restore, and nothing on the host says when that was.
+// mayKeepBackup reports whether a backup is still to be offered. A node may have been given up before the restore, and
+// its host does not say when that was, so only a choice in this console counts.
 func (w *world) mayKeepBackup(n *node) bool { return !n.chosenAgainst || w.Choices.Keep == "" }
 
 // restoredFork returns the first seqno that a restored node lacks, or 0 if there is no such conflict.

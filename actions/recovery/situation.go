@@ -39,6 +39,7 @@ var Situations = []Situation{
 	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", comparedFirst},
 	{"unequal", "The rows of the members differ", unequal},
+	{"held-member", "A member is still held", heldMember},
 	{"stray-transfer", "A state transfer runs on a stopped server", strayTransfer},
 	{"members-unknown", membersUnknown, unaccounted},
 	{"full-crash", "Full crash: no node is in the cluster", fullCrash},
@@ -58,7 +59,6 @@ var Situations = []Situation{
 	{"silent", "A node does not answer, and its host does not say why", silent},
 	{"damaged", damagedName, damagedMember},
 	{"eviction-left", "The members still list an old eviction", evictionLeft},
-	{"held-member", "A member is still held", heldMember},
 	{"well", "One Primary Component", healthy},
 }
 

@@ -31,24 +31,15 @@ var holdRow = &hostRow{
 	undo: "Remove the file of the hold, or start the node from here.",
 }
 
-// besideRows place and lift a hold, whether or not the server runs.
-var besideRows = []*hostRow{
-	{
-		id: HoldAtOnce, title: "Hold {node}", level: actions.LevelNode, does: effect.Adjusts, beside: true,
-		tasks:    []task{holdFileTask("write", operations.Hold, isHeld)},
-		describe: describeHold, verify: "The host is read again.", undo: "Remove the file of the hold.",
-	},
-	{
-		id: LiftHold, title: "Lift the hold of {node}", level: actions.LevelNode, does: effect.Adjusts, beside: true,
-		tasks:    []task{holdFileTask("rm", operations.Lift, isLifted)},
-		describe: func(c *hostCase, p *actions.Plan) { p.AddEffect(c.node.Name + " can be started again.") },
-		verify:   "The host is read again.", undo: "Stop the server, and hold it.",
-	},
-}
-
-func holdFileTask(verb string, op operations.Operation, verify func(*hostCase) (actions.Stage, string)) task {
-	lines := func(c *hostCase) ([]string, error) { return []string{verb + " " + c.holdFile()}, nil }
-	return task{lines: lines, run: runOperation(op), verify: verify}
+// liftRow is for a member that is still held. Only a recovery offers it.
+var liftRow = &hostRow{
+	id: LiftHold, title: "Lift the hold of {node}", level: actions.LevelNode, does: effect.Adjusts,
+	tasks: []task{{
+		lines: func(c *hostCase) ([]string, error) { return []string{"rm " + c.holdFile()}, nil },
+		run:   runOperation(operations.Lift), verify: isLifted,
+	}},
+	describe: func(c *hostCase, p *actions.Plan) { p.AddEffect(c.node.Name + " can be started again.") },
+	verify:   "The host is read again.", undo: "Stop the server, and hold it.",
 }
 
 // holds reports whether the plan places a hold, where it can.
@@ -60,7 +51,7 @@ func (c *hostCase) holds() bool {
 	if row.endsServer() {
 		return c.subject.order.Hold || c.lost(c.node.ID) || HasDiverged(c.Snapshot, c.node.ID)
 	}
-	return row.id == Hold || row.id == HoldAtOnce || row.replaces || row.copies
+	return row.id == Hold || row.replaces || row.copies
 }
 
 // holdFile returns the files that the plan may write or remove, or "". It is the same for all its tasks.

@@ -25,8 +25,6 @@ const CodeLocked = "locked"
 func (c *hostCase) lockedNodes() []*model.Node {
 	all := []*model.Node{c.node}
 	switch id := c.subject.row.id; {
-	case c.subject.row.beside:
-		return nil
 	case c.subject.row.endsServer():
 		return nil // a start that hangs must not keep anybody from ending it
 	case TaskOf(id) == playbook.Force:

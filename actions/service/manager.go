@@ -20,7 +20,7 @@ type managedWay struct {
 var managedWays = map[string]managedWay{
 	Start: {playbook.Start, operations.Start}, Stop: {playbook.Hold, operations.Stop}, Kill: {playbook.Restart, operations.Kill},
 	Restart: {playbook.Restart, operations.Restart}, Upgrade: {task: playbook.Hold}, Hold: {task: playbook.Hold},
-	HoldAtOnce: {task: playbook.Hold}, LiftHold: {task: playbook.Hold},
+	LiftHold: {task: playbook.Hold},
 	ForceSST: {playbook.Rebuild, operations.Start}, ForceSSTWithCopy: {playbook.Rebuild, operations.Start}, ForceSSTAnew: {playbook.Rebuild, operations.Start},
 	Bootstrap: {playbook.Force, operations.Bootstrap}, MarkAndBootstrap: {playbook.Force, operations.Bootstrap}, MarkSafe: {task: playbook.Force},
 	ClearLeftovers: {task: playbook.Rebuild}, bootstrapAnew: {playbook.Force, operations.Bootstrap},

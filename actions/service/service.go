@@ -38,7 +38,6 @@ type hostRow struct {
 	// allHosts rereads every node's host before each task, not just this node's.
 	allHosts   bool
 	concurrent bool // see actions.Action
-	beside     bool // it touches neither the server nor its data, so it takes no lock and holds up no other run
 	replaces   bool // an SST replaces the node's data
 	copies     bool // the first task keeps a copy of that
 	drains     bool // the first task takes the node out at the load balancers
@@ -65,8 +64,8 @@ type task struct {
 // hostRows lists every operation in menu order.
 var hostRows = slices.Concat(serviceRows, fileRows, bootstrapRows)
 
-// allRows also has those that only a recovery orders.
-var allRows = slices.Concat(hostRows, besideRows)
+// allRows also has the one that no menu shows.
+var allRows = append(slices.Clip(hostRows), liftRow)
 
 func hostRowOf(id string) *hostRow {
 	return lists.Find(allRows, func(r *hostRow) bool { return r.id == id })
@@ -94,9 +93,8 @@ const (
 	Bootstrap        = "bootstrap"
 	MarkAndBootstrap = "mark-bootstrap"
 
-	Hold       = "hold"
-	HoldAtOnce = "hold-at-once"
-	LiftHold   = "lift-hold"
+	Hold     = "hold"
+	LiftHold = "lift-hold"
 )
 
 // hostSubject is what a plan for a node's host works on.
@@ -171,7 +169,7 @@ func init() {
 	for _, r := range allRows {
 		actions.Register(&actions.Action{
 			ID: r.id, Replan: replan, Execute: execute, Verify: verify, Release: unlock,
-			Exclusive: !r.beside, Concurrent: r.concurrent || r.beside,
+			Exclusive: true, Concurrent: r.concurrent,
 		})
 	}
 }

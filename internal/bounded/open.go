@@ -3,7 +3,6 @@ package bounded
 import (
 	"errors"
 	"os"
-	"syscall"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/safe"
@@ -19,15 +18,19 @@ func openWithin(path string, limit time.Duration) (*os.File, error) {
 	if info, err := os.Stat(path); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
 		return os.Open(path)
 	}
-	giveUp := time.AfterFunc(limit, safe.Guarded(func() {
-		if writer, err := os.OpenFile(path, os.O_WRONLY|syscall.O_NONBLOCK, 0); err == nil {
-			_ = writer.Close() // it only ends the wait
-		}
-	}))
-	file, err := os.Open(path)
-	if giveUp.Stop() || err != nil {
-		return file, err
+	type result struct {
+		file *os.File
+		err  error
 	}
-	_ = file.Close()
-	return nil, &os.PathError{Op: "open", Path: path, Err: ErrNoWriter}
+	opened := make(chan result, 1)
+	safe.Go(func() { // nothing can end this call, so it is left behind
+		file, err := os.Open(path)
+		opened <- result{file, err}
+	})
+	select {
+	case r := <-opened:
+		return r.file, r.err
+	case <-time.After(limit):
+		return nil, &os.PathError{Op: "open", Path: path, Err: ErrNoWriter}
+	}
 }

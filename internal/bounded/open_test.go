@@ -10,11 +10,11 @@ import (
 )
 
 func TestAPipeIsReadUnlessNobodyWritesToIt(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "pipe")
-	if err := syscall.Mkfifo(path, 0o600); err != nil {
+	unused, path := filepath.Join(t.TempDir(), "unused"), filepath.Join(t.TempDir(), "pipe")
+	if err := errors.Join(syscall.Mkfifo(unused, 0o400), syscall.Mkfifo(path, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := openWithin(path, 500*time.Millisecond); !errors.Is(err, ErrNoWriter) {
+	if _, err := openWithin(unused, time.Millisecond); !errors.Is(err, ErrNoWriter) {
 		t.Errorf("got %v, want ErrNoWriter", err)
 	}
 	go func() { _ = os.WriteFile(path, []byte("abc"), 0o600) }()

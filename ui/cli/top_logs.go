@@ -300,7 +300,7 @@ func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowl
 		})
 	}
 	var e slowlog.Entry
-	for e = range safe.Ahead(entries, 64) { // a statement can have a megabyte
+	for e = range safe.Ahead(entries, 64) { // no more, since a statement can have a megabyte
 		each(&e)
 	}
 	return err

@@ -56,7 +56,7 @@ type Member struct {
 	Log      *splitbrain.Log // nil if it was not read
 
 	ChosenAgainst bool // a person has kept other data
-	NewBackup     bool // that may have been before a backup was restored on it
+	NewBackup     bool // it is given up, but has a backup that the choice may not have known
 	Dead          bool // it was declared lost
 	Held          bool // by another recovery
 

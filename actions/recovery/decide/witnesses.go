@@ -22,6 +22,7 @@ const (
 	CodePastSplit  = "past-split"
 	CodeLastSeen   = "split-last-seen"
 	CodeUncompared = "uncompared"
+	CodeHeld       = "held"
 	CodeUnequal    = "unequal"
 )
 
@@ -137,7 +138,7 @@ func heldApart(f *Facts, all Members) *Conflict {
 		return nil
 	}
 	c := &Conflict{
-		Code: "held", Name: "An earlier recovery has held a node",
+		Code: CodeHeld, Name: "An earlier recovery has held a node",
 		Advice: "Ask who has run recover, and whose data was kept.",
 		Title:  "Which side do you keep? " + held.names() + " " + humanize.Agree(len(held), "is", "are") + " held",
 		Means: "galeratop holds a node whose data differs from the others'. Usually that node was given up. " +
