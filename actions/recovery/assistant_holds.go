@@ -110,6 +110,9 @@ func (a *Assistant) holdAtOnce(ctx context.Context, task holdTask) {
 	if flavourKnown := n.Sample != nil || takesHold(task.reading); !task.certain || !flavourKnown {
 		task.reading = a.Hosts.Poll(ctx, n, task.reading, a.now)
 	}
+	if task.reading == nil && !service.HasUnit(ctx, a.Hosts, n) {
+		return
+	}
 	plan := service.PlanHoldAtOnce(a.Runner.Latest(), a.Session, n, task.reading)
 	if !task.isDue() || plan.Refusal() != "" { // as under a manager
 		return

@@ -61,3 +61,10 @@ func holdAtOnce(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	}
 	return out
 }
+
+// HasUnit reports whether systemd starts a server whose flavour is known. Without that, a hold is not worth trying.
+func HasUnit(ctx context.Context, hosts *inventory.Hosts, n *model.Node) bool {
+	name, facts := hosts.Of(n)
+	service, err := operations.Detect(ctx, hosts.Transport, name, facts.Flavour, hosts.Custom)
+	return err == nil && service.HoldFile() != ""
+}
