@@ -18,6 +18,7 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), holdPatience)
 	defer cancel()
 	a.awaitHolds(ctx)
+	timedOut := ctx.Err() != nil
 	a.mutex.Lock()
 	heldHere := choicesOf(a.entries).heldAtOnce
 	a.mutex.Unlock()
@@ -27,6 +28,8 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 		case n.Defunct():
 		case n.Hold != "":
 			m.Left = append(m.Left, n.Name+" is held. Only recover starts it, until you remove "+n.Hold+" on its host.")
+		case heldHere[n.ID] && timedOut:
+			m.Left = append(m.Left, n.Name+" may not be held yet. Keep Puppet and reboots from starting it.")
 		case heldHere[n.ID]:
 			m.Left = append(m.Left, n.Name+" is held. Only recover starts it; check says how to lift the hold.")
 		case !n.Up():
