@@ -126,6 +126,7 @@ func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]o
 	ctx, cancel := context.WithTimeout(ctx, ownWritesTime)
 	defer cancel()
 	sources := make([]*sides.Source, len(all))
+	savedBefore := make([]bool, len(all))
 	for i, side := range all {
 		nodes := w.withIDs(side.Nodes)
 		if len(nodes) == 0 {
@@ -135,12 +136,14 @@ func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]o
 			return cmp.Compare(a.lastPosition().Seqno, b.lastPosition().Seqno)
 		})
 		sources[i] = sides.OnHost(w.Hosts, n.Node, n.latest)
-		sources[i].Log = n.log
+		sources[i].Log, savedBefore[i] = n.log, service.SavedBefore(w.Snapshot, n.Node, n.latest)
 	}
 	found := sides.Compare(ctx, w.restoredFork(), sources...)
 	return linesOf(all, func(i int) ownLine {
 		count := len(found[i].Transactions)
 		switch {
+		case count == 0 && savedBefore[i]:
+			return ownLine{text: "its own writes, if any, were saved before the last try of an SST"}
 		case found[i].Unread != "":
 			return ownLine{text: "its gcache cannot be read, so galeratop cannot save them", missing: found[i].Missing()}
 		case all[i].Clients.Known && count > 0:

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -32,6 +33,20 @@ func (c *hostCase) hasOwnWrites() bool {
 	head, at := c.mostAdvanced(), c.reading().Position()
 	ahead := head != nil && at.Exact() && at.Seqno > head.Status().LastCommitted.V
 	return ahead || c.onLosingSide() || HasDiverged(c.Snapshot, c.node.ID)
+}
+
+// SavedBefore reports whether an earlier try of an SST has dealt with a node's own writes, and missed none. That try
+// has removed the gcache, so it is no loss that they cannot be read again. r, the reading of its host, may be nil.
+func SavedBefore(s *model.Snapshot, n *model.Node, r *inventory.Reading) bool {
+	parting := s.Divergence(n.ID)
+	if r == nil || r.State == nil || parting == nil || parting.Since.IsZero() {
+		return false
+	}
+	if slices.ContainsFunc(s.LostWrites, func(l model.LostWrites) bool { return l.Node == n.Name && l.Incomplete }) {
+		return false
+	}
+	// An SST by rsync leaves the file of an earlier incident in place.
+	return !r.State.PreparedForSST().Before(parting.Since.Truncate(time.Second))
 }
 
 // keepingPages returns a stop that saves the write-sets which the server deletes then. Nothing that goes wrong there
@@ -90,13 +105,17 @@ func (c *hostCase) servesSameSide(n *model.Node) bool {
 
 const saveLine = "read its gcache, and save its own writes here"
 
+func (w *hostWork) lossAfterStop() LossKind {
+	if w.hasOwnWrites() && w.node.Up() { // the sample is from before the stop
+		return LossWrites
+	}
+	return w.loss().Kind
+}
+
 // saveWrites saves what only a stopped node has, unless that is done. The right to read a gcache is optional, so only a
 // broken connection, or a failure to store what was read, is an error. Whatever is missed goes into the node's reading.
 func (w *hostWork) saveWrites(ctx context.Context) error {
-	r, kind := w.reading(), w.loss().Kind
-	if w.hasOwnWrites() && w.node.Up() { // the sample is from before the stop
-		kind = LossWrites
-	}
+	r, kind := w.reading(), w.lossAfterStop()
 	needless := slices.Contains([]LossKind{LossEmpty, LossBehind, LossRestored}, kind)
 	saveDone := r.Saved || w.subject.order.Copied
 	if saveDone || needless || r.State.Server.Value.Running {
@@ -111,6 +130,9 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	saved, err := w.readSides(ctx, donor)
 	if err != nil {
 		return fmt.Errorf("the writes that only %s has could not be saved: %w", w.node.Name, err)
+	}
+	if len(saved.Lost.Transactions) == 0 && SavedBefore(w.Snapshot, w.node, r) {
+		return nil
 	}
 	after := *r // readings are shared
 	after.Saved = donor.Synced()

@@ -10,9 +10,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
@@ -100,4 +103,29 @@ func TestWritesThatCannotBeSavedAreOpenUntilTheyAreDismissed(t *testing.T) {
 			t.Errorf("got %+v after the dismissal, want none", got)
 		}
 	})
+}
+
+func TestOnlyATryOfThisIncidentCountsAsASave(t *testing.T) {
+	parted := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
+	const before, after = "grastate.dat.galeratop-20260102T025900Z", "grastate.dat.galeratop-20260102T030100Z"
+	member := &host.Grastate{Position: host.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: 7}}
+	for name, c := range map[string]struct {
+		setAside []string
+		grastate *host.Grastate
+		want     bool
+	}{
+		"its start has failed":              {[]string{before, after}, nil, true},
+		"somebody has removed grastate.dat": {nil, nil, false},
+		"the same after an earlier SST":     {[]string{before}, nil, false},
+		"it has been in a cluster since":    {[]string{after}, member, false},
+	} {
+		m := newMachines()
+		sides := []model.PartedSide{{Nodes: model.IDs(m.Nodes[:1])}, {Nodes: model.IDs(m.Nodes[1:])}}
+		m.Partings = []model.Parting{{Since: parted, Sides: sides}}
+		r := &inventory.Reading{State: &host.State{SetAside: c.setAside}}
+		r.State.Grastate.Value = c.grastate
+		if got := SavedBefore(m.Snapshot, m.Nodes[0], r); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
 }

@@ -23,6 +23,21 @@ const (
 
 var copyForm = regexp.MustCompile(`^(/.+)\.galeratop-(\d{8}T\d{6}Z)(\.elsewhere.*)?$`)
 
+// PreparedForSST returns when a console last took the position from this data, by setting grastate.dat aside or by a
+// move. It is zero if none has, or if the server has been in a cluster since.
+func (s *State) PreparedForSST() (last time.Time) {
+	if saved := s.Grastate.Value; !s.Grastate.Known() || (saved != nil && saved.HasHistory()) {
+		return time.Time{}
+	}
+	for _, name := range append(slices.Clip(s.SetAside), s.Data.Value.MovePlan.Resumes) {
+		_, stamp, _ := strings.CutLast(name, copyMark)
+		if at, err := time.Parse(stampLayout, stamp); err == nil && at.After(last) {
+			last = at
+		}
+	}
+	return last
+}
+
 // CopyPath returns where a copy of the data goes.
 func (d *Data) CopyPath(stamp string) string {
 	if volume := d.copyVolume(stamp); volume != "" {

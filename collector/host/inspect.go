@@ -89,6 +89,8 @@ type State struct {
 	HoldGap string `json:"-"`
 	// Backup says that the data directory was filled from a backup, and has not been in a cluster since.
 	Backup bool `json:"-"`
+	// SetAside names the files to which a console has renamed grastate.dat, in order to force an SST.
+	SetAside []string `json:"-"`
 	// Flavour is that of the facts.
 	Flavour model.Flavour `json:"-"`
 }

@@ -47,6 +47,8 @@ func (r *Reader) Files(s *State) {
 	s.Notes = r.notes(s.DataDir.Value.Path, names)
 	s.Empty = !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(databaseMarks, name) })
 	s.Backup = isBackup(names, s.Grastate.Value)
+	isOther := func(name string) bool { return !strings.HasPrefix(name, GrastateFile+copyMark) }
+	s.SetAside = slices.DeleteFunc(slices.Clone(names), isOther)
 	s.Leftovers = known(slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool { return !slices.Contains(names, name) }))
 }
 

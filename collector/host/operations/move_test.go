@@ -82,6 +82,9 @@ func TestAMoveRenamesTheDatabasesAndLeavesTheRest(t *testing.T) {
 		if now := d.look().Data.Value; now.Reusable != kept || now.Movable() || !now.Moved() {
 			t.Errorf("want a later run to keep %s, got %+v", kept, now)
 		}
+		if at := d.look().PreparedForSST(); at.Format("20060102T150405Z") != aStamp {
+			t.Errorf("it was prepared for an SST at %s, want %s", at, aStamp)
+		}
 		d.write("ibdata1", "a failed start has made a new one")
 		d.write("mysql/db.MAI", "and has written here")
 	}
