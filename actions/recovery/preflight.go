@@ -116,7 +116,8 @@ func (w *world) keptCannotStart() *steps.Move {
 	}
 	m.Means += " The servers that are given up keep running until the side that is kept can take over."
 	if m.Kind == steps.Refused {
-		m.Will = append(m.Will, "To keep the running side instead, run: galeratop recover --keep NODE")
+		running := strings.Join(eachName(w.inState(inPrimary)), ",") // a node that is not named is rebuilt
+		m.Will = append(m.Will, "To keep the running side instead, run: galeratop recover --keep "+quote.Shell(running))
 	}
 	return m
 }

@@ -200,6 +200,9 @@ func (r *record) closeConverged(s *model.Snapshot, logs []nodeLog) bool {
 		for _, side := range view.Sides {
 			ids = append(ids, side.Nodes...)
 		}
+		if slices.ContainsFunc(ids, func(id string) bool { return r.isGivenUpInPerson(s, id) }) {
+			continue
+		}
 		var own []*Log
 		for _, t := range logs {
 			// An SST hides the earlier data; applySST handles that case.

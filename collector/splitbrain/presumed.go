@@ -36,6 +36,18 @@ func (r *record) isPresumed(s *model.Snapshot, id string) bool {
 	})
 }
 
+// isGivenUpInPerson reports whether a node was given up while it answered, and not as a side that was seen apart. No
+// error log refutes that choice: its rows may differ in ways that leave no trace there.
+func (r *record) isGivenUpInPerson(s *model.Snapshot, id string) bool {
+	return slices.ContainsFunc(r.Partings, func(p parting) bool {
+		if p.Known != model.PartingDeclared || p.resolve(s) == nil {
+			return false
+		}
+		m := p.memberFor(s, id)
+		return m != nil && m.GivenUp && !m.Presumed
+	})
+}
+
 // keptNodes returns the nodes that are not given up.
 func (p *parting) keptNodes(s *model.Snapshot) []*model.Node {
 	return model.NodesWhere(s.Nodes, func(n *model.Node) bool {
