@@ -128,8 +128,9 @@ func (a *Assistant) holdAtOnce(ctx context.Context, task holdTask) {
 	}
 }
 
-// awaitHolds waits for the holds that are being placed on some nodes, or on all if none is named.
-func (a *Assistant) awaitHolds(ctx context.Context, nodes ...string) {
+// awaitHolds waits for the holds that are being placed on some nodes, or on all if none is named. It returns the IDs
+// of the nodes for which the context has ended first.
+func (a *Assistant) awaitHolds(ctx context.Context, nodes ...string) (unfinished []string) {
 	a.mutex.Lock()
 	holding := maps.Clone(a.holding)
 	a.mutex.Unlock()
@@ -141,5 +142,11 @@ func (a *Assistant) awaitHolds(ctx context.Context, nodes ...string) {
 		case <-done:
 		case <-ctx.Done():
 		}
+		select { // the one above chooses at random if both have ended
+		case <-done:
+		default:
+			unfinished = append(unfinished, id)
+		}
 	}
+	return unfinished
 }
