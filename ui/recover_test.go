@@ -287,6 +287,14 @@ func TestStepsOfARecoveryLookAsTheyDid(t *testing.T) {
 	}
 }
 
+func TestWhatAnAnswerDoesBesidesIsInSightOnTheSmallestScreen(t *testing.T) {
+	side, act := sideMove(), actMove()
+	side.Question.Risk, act.AlsoHolds = "Outage.", "Others are held."
+	for text, m := range map[string]*steps.Move{side.Question.Risk: side, act.AlsoHolds: act} {
+		withRecovery(t, m, console.Options{}, 80, 24, func(s *screen, _ *fakeGuide) { s.Has(text) })
+	}
+}
+
 func TestAStepThatRunsLooksAsItDid(t *testing.T) {
 	for _, size := range [][2]int{{160, 50}, {80, 24}} {
 		withRecovery(t, actMove(), console.Options{}, size[0], size[1], func(s *screen, g *fakeGuide) {

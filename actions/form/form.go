@@ -77,8 +77,9 @@ func OfStep(p *actions.Plan, step *steps.Move) Form {
 		f.Details = append(f.Details, Line{Kind: Undo, Text: cmp.Or(p.Undo, "This cannot be undone.")})
 		add(&f.Details, Verify, p.Verify)
 	}
-	if len(p.Declared) > 0 {
-		add(&f.Summary, Effect, `You have declared "`+strings.Join(p.Declared, `" and "`)+`".`)
+	isImplied := func(words string) bool { return slices.Contains(step.Implied, words) }
+	if typed := slices.DeleteFunc(slices.Clone(p.Declared), isImplied); len(typed) > 0 {
+		add(&f.Summary, Effect, `You have declared "`+strings.Join(typed, `" and "`)+`".`)
 	}
 	f.addExclusions(p)
 	add(&f.Commands, Route, p.Route)

@@ -20,6 +20,11 @@ var returns = []string{
 	opBootstrapAnew, opMakePrimary, opReconnect,
 }
 
+const (
+	chooseAhead        = "Choose whose data is kept"
+	bootstrapKeptAhead = "Bootstrap the cluster from the side that is kept"
+)
+
 // ahead forecasts the steps after m. It decides nothing: each step is derived anew when its time comes.
 func (v *outlook) ahead(m *steps.Move) []string {
 	if m.Kind == steps.Done || m.Kind == steps.Refused || m.Situation == steps.Blind || m.Situation == electionID {
@@ -32,8 +37,12 @@ func (v *outlook) ahead(m *steps.Move) []string {
 		}
 		return []string{"Stop the side you give up: " + strings.Join(sides, ", or "), "Rebuild that side by SST"}
 	}
+	if asksForSide(m.Instead) || m.Situation == backupUnreadID {
+		return []string{chooseAhead}
+	}
 	stops, starts := v.nodesAhead(m)
-	if v.primaries > 0 || (m.Order != nil && founds(*m.Order)) {
+	onlyLosersServe := len(v.inState(inPrimary)) > 0 && !v.keptSideServes()
+	if (v.primaries > 0 && !onlyLosersServe) || (m.Order != nil && founds(*m.Order)) {
 		return append(stops, starts...)
 	}
 	if len(v.inState(nonPrimary)) > 0 {
@@ -41,14 +50,18 @@ func (v *outlook) ahead(m *steps.Move) []string {
 	}
 	// Which node comes first is not known yet.
 	others := slices.Repeat([]string{"Rejoin the next node"}, max(0, len(starts)-1))
-	return slices.Concat(stops, []string{"Bootstrap the cluster from the most advanced node"}, others)
+	first := "Bootstrap the cluster from the most advanced node"
+	if len(v.losers()) > 0 { // those may be further
+		first = bootstrapKeptAhead
+	}
+	return slices.Concat(stops, []string{first}, others)
 }
 
 // nodesAhead forecasts the stops and the starts of single nodes after m.
 func (v *outlook) nodesAhead(m *steps.Move) (stops, starts []string) {
 	losers := v.losers()
 	for _, n := range v.members {
-		givenUp := n.state == inPrimary && v.primaries > 1 && slices.Contains(losers, n.ID)
+		givenUp := n.state == inPrimary && slices.Contains(losers, n.ID)
 		stopsNow := orders(m, n, service.Stop, service.Kill, opStopSQL)
 		stopsLater := (givenUp && !stopsNow) || slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: service.Stop})
 		if stopsLater {

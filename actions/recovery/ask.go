@@ -122,7 +122,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		return ask
 	}
 	m.Kind, m.Order, m.Node = steps.Act, &o, o.Node
-	m.Plan = w.plan(o)
+	m.Plan, m.Implied = w.plan(o), w.impliedWords()
 	if m.Plan.Refusal() == "" {
 		m.Agreed = w.agreed(o) && isHarmless(&m)
 		return &m

@@ -62,7 +62,7 @@ func announceHolds(e *Evidence, m *steps.Move) {
 	if slices.ContainsFunc(others, func(n *node) bool { return !n.fate.GivenUp && !n.hasBackup() }) {
 		text += ", if given up or restored"
 	}
-	m.Will = append(m.Will, text+".")
+	m.Will, m.AlsoHolds = append(m.Will, text+"."), humanize.Join(m.AlsoHolds, text)
 }
 
 // startHolds places the holds that a step covers. The first step that acts on a choice looks at all nodes. A hold that

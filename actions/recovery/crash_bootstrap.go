@@ -72,7 +72,7 @@ func (cr *crash) bootstrap() *steps.Move {
 		return refusal
 	}
 	m := steps.Move{Found: rowsOf(cr.members), Lost: cr.lostBy(best), GivesUp: cr.deadIDs()}
-	m.Means = whyFirst(best, all)
+	m.Means = cr.whyFirst(best, all)
 	order := steps.Order{Node: best.ID, Action: service.Bootstrap}
 	if !best.safe() {
 		order.Action = service.MarkAndBootstrap
@@ -95,7 +95,7 @@ func (ms members) coverStarts(m *steps.Move, first *node) {
 	}
 }
 
-func whyFirst(best candidate, all []candidate) string {
+func (ms members) whyFirst(best candidate, all []candidate) string {
 	if !best.HasHistory() {
 		return "The rows of " + best.Name + " are kept. Its cluster had no history, so it starts one, and all others get an SST."
 	}
@@ -106,6 +106,9 @@ func whyFirst(best candidate, all []candidate) string {
 		}
 	}
 	text := fmt.Sprintf("%s is at seqno %d, and no node is ahead of it.", best.Name, best.Seqno)
+	if len(ms.losers()) > 0 {
+		text = fmt.Sprintf("%s is at seqno %d, and no node whose data is kept is ahead of it.", best.Name, best.Seqno)
+	}
 	if equal > 1 {
 		text += fmt.Sprintf(" %d nodes are at that seqno", equal)
 		if best.safe() {

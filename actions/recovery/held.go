@@ -51,7 +51,8 @@ func (w *world) hold(n *node, due members) *steps.Move {
 		m.Covers = append(m.Covers, holdOrder(o))
 	}
 	if len(others) > 0 {
-		m.Will = []string{names(others) + " " + humanize.Agree(len(others), "is", "are") + " held too."}
+		m.AlsoHolds = names(others) + " " + humanize.Agree(len(others), "is", "are") + " held too."
+		m.Will = []string{m.AlsoHolds}
 	}
 	return w.act(holdOrder(n), m)
 }

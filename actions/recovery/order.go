@@ -71,6 +71,11 @@ func (w *world) accepts(words string, n *node) bool {
 	return words == service.LiftWords && w.Choices.ownHolds[n.ID]
 }
 
+// impliedWords returns those that a plan may rest on although nobody has typed them.
+func (w *world) impliedWords() []string {
+	return slices.DeleteFunc([]string{service.LiftWords}, w.declared)
+}
+
 func (w *world) basePlan(o steps.Order) *actions.Plan {
 	if movesClients(o) {
 		return newBalancing(w).planTraffic(o)

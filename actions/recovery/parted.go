@@ -10,7 +10,10 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const readLogs = "Reading the nodes' error logs"
+const (
+	readLogs      = "Reading the nodes' error logs"
+	givenUpMember = "A node that is given up is in the cluster"
+)
 
 // awaitLogs waits for the error logs: they may show that data diverged, which decides which nodes come back and how.
 func awaitLogs(w *world) *steps.Move {
@@ -37,11 +40,11 @@ func differentData(w *world) *steps.Move {
 			continue
 		}
 		m := steps.Move{Found: rowsOf(w.members), Means: decide.PartedMeans}
-		if p := n.parting; p != nil && p.Known == model.PartingDeclared {
+		if p := w.partingOfLoser(n); p != nil && p.Known == model.PartingDeclared {
 			if n.state == isJoining && p.NewHistory {
 				continue // it can only get an SST
 			}
-			m.Name = "A node that is given up is in the cluster"
+			m.Name = givenUpMember
 			m.Means = n.Name + " was declared lost, or another node's data is kept. Nothing shows that " + n.Name +
 				" has the rows that are kept."
 			if w.logsLagBehind(n) {
@@ -53,6 +56,15 @@ func differentData(w *world) *steps.Move {
 		return w.stopLoser(n, m)
 	}
 	return nil
+}
+
+// partingOfLoser returns why a node is given up, or nil. If its whole group is, as for a backup, n.parting is nil.
+func (w *world) partingOfLoser(n *node) *model.Parting {
+	i := slices.IndexFunc(w.Partings, func(p model.Parting) bool { return p.GaveUp(n.ID) })
+	if n.parting != nil || i < 0 {
+		return n.parting
+	}
+	return &w.Partings[i]
 }
 
 // logsLagBehind reports whether the error logs are about to show how a node has just joined. They may prove its rows equal.

@@ -83,8 +83,9 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		s.OwnWrites = cmp.Or(named, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
 		m.Sides = append(m.Sides, s)
 		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) && len(w.primaries) > 0 {
-			m.Will = append(m.Will, "If you keep "+s.Names+", no node serves clients from the last stop until that "+
-				"side runs again.")
+			outage := "If you keep " + s.Names + ", no node serves clients from the last stop until that side " +
+				"runs again."
+			m.Will, m.Question.Risk = append(m.Will, outage), humanize.Join(m.Question.Risk, outage)
 		}
 		lost := cmp.Or(named, humanize.Agree(len(nodes), "its", "their")+" own writes ("+s.OwnWrites+")")
 		m.Lost = append(m.Lost, "If you give up "+s.Label()+", you lose "+lost+".")

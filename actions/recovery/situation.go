@@ -16,7 +16,10 @@ type Situation struct {
 	next func(*world) *steps.Move
 }
 
-const readingID = "reading"
+const (
+	readingID      = "reading"
+	backupUnreadID = "backup-unread"
+)
 
 // Situations lists all recognised situations. The first match wins, so cluster-wide ones come before those of a single
 // node.
@@ -34,7 +37,7 @@ var Situations = []Situation{
 	{readingID, "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
 	{"unheld", "Something else could start a node whose data differs", unheld},
-	{"backup-unread", "A backup was restored", backupUnread},
+	{backupUnreadID, "A backup was restored", backupUnread},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
 	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", comparedFirst},

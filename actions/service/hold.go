@@ -38,8 +38,10 @@ var liftRow = &hostRow{
 		lines: func(c *hostCase) ([]string, error) { return []string{"rm " + c.holdFile()}, nil },
 		run:   runOperation(operations.Lift), verify: isLifted,
 	}},
-	describe: func(c *hostCase, p *actions.Plan) { p.AddEffect(c.node.Name + " can be started again.") },
-	verify:   "The host is read again.", undo: "Stop the server, and hold it.",
+	describe: func(c *hostCase, p *actions.Plan) {
+		p.AddEffect(c.node.Name + " keeps running, and can start again after a stop or a reboot.")
+	},
+	verify: "The host is read again.", undo: "Stop the server, and hold it.",
 }
 
 // holds reports whether the plan places a hold, where it can.

@@ -46,10 +46,14 @@ type Move struct {
 	Order    *Order    // for Act
 	// Covers lists later steps that confirming this one also approves, as described in Will.
 	Covers []Order
+	// AlsoHolds is the sentence of Will that names the other nodes which this step holds. The smallest screen shows it.
+	AlsoHolds string
 	// Agreed says that the step was confirmed with an earlier one. It gives up no writes,
 	// and runs without another confirmation. A reading of hosts needs none either.
 	Agreed bool
 	Plan   *actions.Plan // for Act: the plan for Order
+	// Implied has those of the plan's declared words that nobody has typed, since an earlier answer covers them.
+	Implied []string
 	// Instead is the alternative, if any: when a Watch makes no progress, or to an Act that has a price.
 	Instead *Move
 	// Turns lists the nodes in processing order, if the procedure has one.
@@ -140,7 +144,7 @@ type Question struct {
 	Text    string
 	Nodes   []string // IDs of the nodes concerned
 	Words   string   // for NeedWords: the exact phrase; "" if Answers applies
-	Risk    string   // for NeedWords: what happens if the phrase is untrue
+	Risk    string   // for NeedWords: what happens if the phrase is untrue; for NeedSide: an outage that may follow
 	Dead    bool     // for NeedWords: the phrase declares a member dead
 	Answers []string // what may be typed
 	Attempt string   // ID of the failed start that the answer is about, if any

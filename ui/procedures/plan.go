@@ -51,11 +51,14 @@ func (p *stepProposal) Title(e *console.Env) string {
 	return e.RedactPlan(cmp.Or(p.owner.shown(), &steps.Move{Title: p.first.Title}).Title)
 }
 
-// About says why the last try has failed, and whether the confirmation covers later steps.
+// About says why the last try has failed, and whether the confirmation covers other nodes or later steps.
 func (p *stepProposal) About(e *console.Env) (lines []string) {
 	m := cmp.Or(p.owner.shown(), &steps.Move{})
 	if m.Failed != "" {
 		lines = append(lines, e.RedactPlan(m.Failed))
+	}
+	if m.AlsoHolds != "" {
+		lines = append(lines, e.RedactPlan(m.AlsoHolds))
 	}
 	if slices.ContainsFunc(m.Covers, func(o steps.Order) bool { return o.Action != service.Hold }) {
 		lines = append(lines, "The next steps start without a question, unless one needs an SST.")

@@ -150,8 +150,8 @@ func lossLines(e *console.Env, p *console.Page, m *steps.Move) *console.Page {
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func losses(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"Writes that exist only on the other side are lost, except in the copies of its data. " +
-			"The other side is then stopped without another question."}
+		return []string{humanize.Join("Writes that exist only on the other side are lost, except in the copies of "+
+			"its data. The other side is then stopped without another question.", m.Question.Risk)}
 	}
 	return m.Lost
 }
