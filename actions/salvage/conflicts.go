@@ -56,18 +56,24 @@ func (p *Plan) rivals(r *row, m *mention, targets []*Column, d *id) bool {
 
 // findMoves lets an id move only if every value that equals it is changed with it, or is explained otherwise.
 func (p *Plan) findMoves() {
-	p.moves, p.pinned, p.twins = map[*id]bool{}, map[*id]*Column{}, map[string][]*id{}
-	for _, r := range p.active(p.lost) {
+	ids := 1 + len(p.lost.made.all)
+	p.moves, p.pinned, p.twins = make([]bool, ids), make([]*Column, ids), map[string][]*id{}
+	for _, r := range p.active {
 		for m := range r.mentions() {
 			p.noteMention(r, m)
 		}
 	}
 }
 
+// renumbers reports whether any id may get a new value.
+func (p *Plan) renumbers() bool {
+	return slices.Contains(p.moves, true) || slices.ContainsFunc(p.pinned, func(c *Column) bool { return c != nil })
+}
+
 func (p *Plan) noteMention(r *row, m *mention) {
 	pin := func(d *id) {
-		if m.written(r) && p.rules.renumbers(d.column) && p.pinned[d] == nil {
-			p.pinned[d], p.moves[d] = m.column, false
+		if m.written(r) && p.rules.renumbers(d.column) && p.pinned[d.number] == nil {
+			p.pinned[d.number], p.moves[d.number] = m.column, false
 		}
 	}
 	for _, d := range p.unexplained(r, m) {
@@ -81,8 +87,8 @@ func (p *Plan) noteMention(r *row, m *mention) {
 		switch inTime := d.row.order < r.order || d.column == m.column; {
 		case m.rigid || !inTime:
 			pin(d)
-		case d.row == r && r.Before == nil && p.rules.renumbers(d.column) && p.pinned[d] == nil:
-			p.moves[d] = true
+		case d.row == r && r.Before == none && p.rules.renumbers(d.column) && p.pinned[d.number] == nil:
+			p.moves[d.number] = true
 		}
 	}
 }
@@ -99,7 +105,7 @@ func (p *Plan) numbered(r *row, m *mention) []*id {
 // its place for several tables.
 func (p *Plan) moving(r *row, m *mention) []*id {
 	parents := p.numbered(r, m)
-	if !slices.ContainsFunc(parents, func(d *id) bool { return p.moves[d] }) {
+	if !slices.ContainsFunc(parents, func(d *id) bool { return p.moves[d.number] }) {
 		return nil
 	}
 	return parents
@@ -108,7 +114,7 @@ func (p *Plan) moving(r *row, m *mention) []*id {
 // keyMoves reports whether a key has an id that gets a new value if it is taken.
 func (p *Plan) keyMoves(r *row, k key) bool {
 	for m := range r.mentions() {
-		inKey := slices.Contains(r.table.Keys[k.index], m.column.index) && slices.Contains(r.keysOf(r.image(m.before)), k)
+		inKey := slices.Contains(r.columnsOfKey(k), m.column.index) && slices.Contains(r.keysOf(r.image(m.before)), k)
 		if inKey && p.moving(r, m) != nil {
 			return true
 		}
@@ -119,14 +125,14 @@ func (p *Plan) keyMoves(r *row, k key) bool {
 // findMerges leaves out a row that is later altered or deleted, which must not happen to the kept side's.
 func (p *Plan) findMerges() {
 	p.merges = map[*row]bool{}
-	for _, r := range p.active(p.lost) {
+	for _, r := range p.active {
 		switch {
 		case !p.lost.hasMade(r):
-		case r.Before != nil && !p.commutes(r):
-			delete(p.merges, p.lost.madeKeys[r.keys[0]])
-		case r.Before == nil && p.mayMerge(r):
+		case r.Before != none && !p.commutes(r):
+			delete(p.merges, p.lost.madeKeys[r.keys()[0]])
+		case r.Before == none && p.mayMerge(r):
 			d := p.lost.idOf(r)
-			p.merges[r] = d == nil || p.moves[d]
+			p.merges[r] = d == nil || p.moves[d.number]
 		}
 	}
 }
@@ -137,8 +143,8 @@ func (p *Plan) mayMerge(r *row) bool {
 
 // idOf returns the AUTO_INCREMENT value that an insert has taken, or nil.
 func (s *side) idOf(r *row) *id {
-	if c := r.table.autoColumn(); c != nil && r.After != nil {
-		if d := idIn(s.made[c.text(r.at(r.After, c.index))], c); d != nil && d.row == r {
+	if c := r.table.autoColumn(); c != nil && r.After != none {
+		if d := s.made.find(c, c.text(r.at(r.After, c.index))); d != nil && d.row == r {
 			return d
 		}
 	}
@@ -146,31 +152,32 @@ func (s *side) idOf(r *row) *id {
 }
 
 func (p *Plan) checkConflicts() {
-	changed, touched := map[key]*row{}, map[key]*row{}
+	changed, touched := perKey[*row](p.kept), perKey[*row](p.kept)
 	for _, r := range p.kept.rows {
-		for _, k := range r.keys {
+		for _, k := range r.keys() {
 			touched[k] = r
 			if !p.commutes(r) {
 				changed[k] = r
 			}
 		}
 	}
-	for _, r := range p.active(p.lost) {
-		theirs := touched
-		if p.commutes(r) {
-			theirs = p.kept.removedKeys
-		} else if r.change.Operation == writeset.Update {
-			theirs = changed
-		}
-		for _, k := range r.keys {
-			if theirs[k] != nil && !p.keyMoves(r, k) && !p.merges[r] {
-				p.clashes[r] = theirs[k]
+	for _, r := range p.active {
+		commutes := p.commutes(r)
+		for _, k := range r.keys() {
+			theirs := touched[k]
+			if commutes {
+				theirs = p.kept.removedKeys[k]
+			} else if r.change.Operation == writeset.Update {
+				theirs = changed[k]
+			}
+			if theirs != nil && !p.keyMoves(r, k) && !p.merges[r] {
+				p.clashes[r.order] = theirs
 				reason, why := p.clashCause(r, k)
 				p.hold(r.entry, reason, why)
 			}
 		}
 		if d, found := p.doubles[r]; found && !p.isExplained(r, d.column) {
-			p.clashes[r] = d.kept
+			p.clashes[r.order] = d.kept
 			p.hold(r.entry, Conflict, "both sides gave out the same number in "+d.column.String())
 		}
 	}
@@ -184,8 +191,9 @@ func (p *Plan) isExplained(r *row, c *Column) bool {
 
 func (p *Plan) clashCause(r *row, k key) (Reason, string) {
 	table := r.table.String()
-	for _, d := range p.lost.made[k.value] {
-		if at := p.pinned[d]; at != nil && d.row == r {
+	value, _ := r.valueOf(r.last(), r.columnsOfKey(k)...)
+	for d := range p.lost.made.withValue(value) {
+		if at := p.pinned[d.number]; at != nil && d.row == r && slices.Contains(r.keysOf(r.After), k) {
 			return Uncovered, "a row of " + table + " needs a new id, and " + at.String() + " may have the old one"
 		}
 	}
@@ -202,16 +210,19 @@ func (p *Plan) clashCause(r *row, k key) (Reason, string) {
 
 // checkOrphans finds the rows that one side has removed, and to which the other has made a row refer.
 func (p *Plan) checkOrphans() {
-	for _, r := range p.active(p.lost) {
+	for _, r := range p.active {
 		for _, remover := range p.removedParents(r, p.kept) {
-			p.clashes[r] = remover
+			p.clashes[r.order] = remover
 			p.hold(r.entry, Orphan, "a row of "+r.table.String()+" may refer to one of "+remover.table.String()+
 				" that the kept side has removed")
 		}
 	}
-	for _, r := range p.active(p.kept) {
+	for _, r := range p.kept.rows {
+		if !p.lost.hasRemoved() || p.leavesOut(r) {
+			continue
+		}
 		for _, remover := range p.removedParents(r, p.lost) {
-			p.clashes[remover] = r
+			p.clashes[remover.order] = r
 			p.hold(remover.entry, Orphan, "it removes a row of "+remover.table.String()+
 				" to which the kept side may refer in "+r.table.String())
 		}
@@ -220,6 +231,9 @@ func (p *Plan) checkOrphans() {
 
 // removedParents returns the changes with which the other side has removed rows that this one may refer to.
 func (p *Plan) removedParents(r *row, other *side) (removers []*row) {
+	if !other.hasRemoved() {
+		return nil
+	}
 	for m := range r.mentions() {
 		targets, said := p.rules.targets(r, m)
 		for _, d := range m.gone {

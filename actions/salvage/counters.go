@@ -17,12 +17,18 @@ var plainNumber = lazy.Regexp(`^-?\d{1,40}(\.\d{1,30})?$`)
 // difference returns by how much an update changes a number, also one that is stored as text.
 func (r *row) difference(i int) (text string, ok bool) {
 	c := r.table.Columns[i]
-	if changed := r.Before != nil && r.sets(i); !changed || !c.mayCount() {
+	if changed := r.Before != none && r.sets(i); !changed || !c.mayCount() {
 		return "", false
+	}
+	texts := [2]string{c.text(r.at(r.Before, i)), c.text(r.at(r.After, i))}
+	if c.integer {
+		if by, ok := smallDifference(texts); ok {
+			return by, true
+		}
 	}
 	var numbers [2]big.Rat
 	scale := 0
-	for k, text := range []string{c.text(r.at(r.Before, i)), c.text(r.at(r.After, i))} {
+	for k, text := range texts {
 		if !c.isFloat() && !plainNumber().MatchString(text) {
 			return "", false
 		}
@@ -33,6 +39,13 @@ func (r *row) difference(i int) (text string, ok bool) {
 		scale = max(scale, places)
 	}
 	return numbers[1].Sub(&numbers[1], &numbers[0]).FloatString(scale), true
+}
+
+// smallDifference is for integers whose difference cannot overflow. Fractions take ten times as long.
+func smallDifference(texts [2]string) (by string, ok bool) {
+	before, errBefore := strconv.ParseInt(texts[0], 10, 63)
+	after, errAfter := strconv.ParseInt(texts[1], 10, 63)
+	return strconv.FormatInt(after-before, 10), errBefore == nil && errAfter == nil
 }
 
 func (c *Column) isFloat() bool {
@@ -68,7 +81,7 @@ type usage struct {
 
 func (u *usage) add(r *row, m mention, d draw) {
 	u.links[m.value] = link{child: r, parent: d.row}
-	asNumber := serial().MatchString(m.label()) || (m.isWhole() && m.column.identifies())
+	asNumber := namesSerial(m.label()) || (m.isWhole() && m.column.identifies())
 	inRun := asNumber && d.row.entry.run == r.entry.run
 	n, _ := strconv.Atoi(m.value)
 	u.telling = u.telling || inRun || n >= large
@@ -86,6 +99,9 @@ func (s *Study) findCounters() {
 				drawn[c.text(r.at(r.Before, i))], drawn[c.text(r.at(r.After, i))] = d, d
 				raised[d.place]++
 			}
+		}
+		if len(drawn) == 0 {
+			continue
 		}
 		r.eachMention(r.After, func(m mention) {
 			if d, found := drawn[m.value]; found && s.mayBeDrawn(r, m, d) {
@@ -120,12 +136,13 @@ func (s *Study) mayBeDrawn(r *row, m mention, from draw) bool {
 	}
 	isID := func(d *id) bool { return d.column.automatic() && s.evidence.belief(m.place, d.column) >= likely }
 	switch {
-	case serial().MatchString(m.label()):
+	case namesSerial(m.label()):
 		return true
 	case from.isQuantity():
 		return false
 	}
-	return m.column.identifies() || (m.pattern == "" && !slices.ContainsFunc(s.lost.made[m.value], isID))
+	ids := slices.Collect(s.lost.made.withValue(m.value))
+	return m.column.identifies() || (m.pattern == "" && !slices.ContainsFunc(ids, isID))
 }
 
 // reserve is the numbers that a side has drawn from one row.
@@ -144,38 +161,45 @@ func (v *reserve) has(digits string) bool {
 func (s *Study) findReserves() {
 	var reserves []*reserve
 	for _, r := range s.lost.rows {
-		r.eachMention(r.After, func(m mention) {
-			reserves = extend(reserves, r, m)
-			c := m.column
-			if isOwnKey := c.identifies() && !c.automatic(); !isOwnKey || !m.written(r) {
-				return
+		for _, c := range r.columnsOf(r.After) {
+			if !c.mayRefer() || !r.sets(c.index) {
+				continue
 			}
-			for _, v := range reserves {
-				if c.parent == nil && v.has(m.value) {
-					s.counters[v.place], s.reserved = true, append(s.reserved, link{r, v.row})
-				}
+			reserves = extend(reserves, r, c)
+			if isOwnKey := c.identifies() && !c.automatic() && c.parent == nil; isOwnKey && reserves != nil {
+				r.eachMentionIn(r.After, c, func(m mention) { s.noteReserved(reserves, r, m.value) })
 			}
-		})
+		}
+	}
+}
+
+func (s *Study) noteReserved(reserves []*reserve, r *row, value string) {
+	for _, v := range reserves {
+		if v.has(value) {
+			s.counters[v.place], s.reserved = true, append(s.reserved, link{r, v.row})
+		}
 	}
 }
 
 // extend follows a bounded number of counters: a table with more has figures, not sources of numbers.
-func extend(reserves []*reserve, r *row, m mention) []*reserve {
+func extend(reserves []*reserve, r *row, c *Column) []*reserve {
 	const most = 100
-	by, changed := r.difference(m.column.index)
-	if raised := changed && by[0] != '-'; !raised || !m.isNumbering() {
+	by, changed := r.difference(c.index)
+	if raised := changed && by[0] != '-'; !raised {
 		return reserves
 	}
-	low, _ := strconv.ParseInt(m.column.text(r.at(r.Before, m.column.index)), 10, 64)
-	high, _ := strconv.ParseInt(m.text, 10, 64)
-	i := slices.IndexFunc(reserves, func(v *reserve) bool {
-		return v.place == m.place && slices.Equal(v.row.keys, r.keys)
-	})
+	at := r.placeOf(c, r.After)
+	if !at.isNumbering() {
+		return reserves
+	}
+	low, _ := strconv.ParseInt(c.text(r.at(r.Before, c.index)), 10, 64)
+	high, _ := strconv.ParseInt(c.text(r.at(r.After, c.index)), 10, 64)
+	i := slices.IndexFunc(reserves, func(v *reserve) bool { return v.place == at && slices.Equal(v.row.keys(), r.keys()) })
 	switch {
 	case i >= 0:
 		reserves[i].row, reserves[i].high = r, high
 	case len(reserves) < most:
-		return append(reserves, &reserve{draw{m.place, r}, low, high})
+		return append(reserves, &reserve{draw{at, r}, low, high})
 	}
 	return reserves
 }
@@ -192,10 +216,10 @@ func (s *side) serials() map[serialNumber]*row {
 	rows, shared := map[serialNumber]*row{}, map[serialNumber]bool{}
 	for _, r := range s.rows {
 		for i, c := range r.table.Columns {
-			if c.automatic() || c.declared || !r.sets(i) || strings.Trim(c.text(r.at(r.After, i)), "0") == "" {
+			if c.automatic() || c.declared || !r.sets(i) || !r.placeOf(c, r.After).isSerial() {
 				continue
 			}
-			if n := (serialNumber{r.placeOf(c, r.After), c.text(r.at(r.After, i))}); n.isSerial() && !r.at(r.After, i).Null {
+			if n := (serialNumber{r.placeOf(c, r.After), c.text(r.at(r.After, i))}); strings.Trim(n.value, "0") != "" {
 				rows[n] = cmp.Or(rows[n], r)
 				shared[n] = shared[n] || rows[n].entry.run != r.entry.run
 			}

@@ -71,37 +71,34 @@ func (s *sightings) countsUp() bool {
 	return true
 }
 
-// collect gives each row those of its mentions that are wanted.
-func (e evidence) collect(own, other *side, wanted func(*mention) bool) {
-	latest := map[*Column]int64{}
-	var matches []match
-	var m mention
+// collect gives each row its mentions of rows that the other side has removed, and if asked those of new rows too.
+func (e evidence) collect(own *side, withNew bool) {
+	latest, origins := map[*Column]int64{}, map[origin]int32{}
+	var m mention // one for all, so that its lists are used again
 	for _, r := range own.rows {
 		before := true
-		note := func(found mention) {
-			m = found
-			m.before = before
-			var ahead []*id // a request may store a child before its parent
-			for _, d := range own.made[m.value] {
-				switch {
-				case d.column == m.column || d.row.order < r.order:
-					m.ids = append(m.ids, d)
-				case d.row.entry.run == r.entry.run && d.row != r, d.column == m.column.parent && d.row == r:
-					ahead = append(ahead, d)
-				}
+		note := func(next mention) {
+			next.before, next.ids, next.gone = before, m.ids, m.gone
+			m = next
+			found := m.match(r)
+			if known := m.findIDs(r, found); m.written(r) {
+				counted := m
+				counted.ids = m.ids[:known]
+				e.count(own, latest, r, counted)
 			}
-			if m.written(r) {
-				m.gone = other.removed[m.value]
-				e.count(own, latest, r, m)
+			if !withNew || len(m.ids) == 0 {
+				found.made = 0
 			}
-			if m.ids = append(m.ids, ahead...); wanted(&m) {
-				matches = append(matches, m.match())
+			if found.made != 0 || found.gone != 0 {
+				found.origin = own.numberOf(origin{m.place, m.before, m.rigid}, origins)
+				own.matches = append(own.matches, found)
 			}
 		}
+		r.matches.from = length(own.matches)
 		r.eachMention(r.Before, note)
 		before = false
 		r.eachMention(r.After, note)
-		r.matches, matches = slices.Concat(matches), matches[:0] // without spare room
+		r.matches.to = length(own.matches)
 		if d := own.idOf(r); d != nil {
 			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
 		}
@@ -110,7 +107,7 @@ func (e evidence) collect(own, other *side, wanted func(*mention) bool) {
 
 func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) {
 	n, err := strconv.ParseInt(m.value, 10, 64)
-	if m.column.automatic() || (err != nil && m.ids == nil) {
+	if m.column.automatic() || (err != nil && len(m.ids) == 0) {
 		return
 	}
 	if e[m.place] == nil {
@@ -257,7 +254,7 @@ func (t *tally) isSupported(p place) bool {
 		return true
 	case p.pattern != "":
 		return p.names(t.column.table) && (t.telling || t.below == 0)
-	case identifier().MatchString(p.label()):
+	case namesID(p.label()):
 		return t.telling || len(t.values) > 1
 	}
 	return len(t.values) >= many || (t.telling && len(t.values) >= several)
@@ -311,7 +308,7 @@ func (e evidence) mayReferToOld(p place, target *Column) bool {
 		return slices.Contains(parents, target)
 	}
 	c := p.column
-	ofSibling := c.table == target.table && !identifier().MatchString(p.label())
+	ofSibling := c.table == target.table && !namesID(p.label())
 	isOwn := c.automatic() || c == target || ofSibling
 	if isOwn || !p.isWhole() || p.isQuantity() {
 		return false

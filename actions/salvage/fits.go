@@ -76,18 +76,20 @@ func (s *Study) guesses() (all lists.Groups[guessed, string]) {
 		}
 	}
 	for _, r := range s.lost.rows {
-		r.eachMention(r.After, func(m mention) {
-			if !m.isWhole() || !m.written(r) || m.column.automatic() || m.column.declared {
-				return
-			}
+		note := func(m mention) {
 			for _, target := range s.candidates(m.place) {
-				if idIn(slices.Concat(s.lost.made[m.value], s.kept.removed[m.value]), target) == nil {
+				if s.lost.made.find(target, m.value) == nil && s.kept.removed.find(target, m.value) == nil {
 					add(guessed{m.place, target}, m.value)
 				} else {
 					add(guessed{m.place, target}, "0")
 				}
 			}
-		})
+		}
+		for _, c := range r.table.Columns {
+			if c.integer && !c.automatic() && !c.declared && r.sets(c.index) {
+				r.eachMentionIn(r.After, c, note)
+			}
+		}
 	}
 	for _, c := range s.referrersOfRemoved() {
 		for _, target := range c.named {

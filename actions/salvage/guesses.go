@@ -3,8 +3,6 @@ package salvage
 import (
 	"slices"
 	"unique"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // assumption is a guess that can hold work back, with the entry of a rule that overrides it.
@@ -32,17 +30,17 @@ const (
 )
 
 // askAboutGuesses shows those that hold back a transaction against which nothing else speaks.
-func (p *Proposal) askAboutGuesses() {
+func (p *Proposal) askAboutGuesses(plan *Plan) {
 	asked := map[selector]bool{}
 	for n := range p.notes {
 		asked[n.selector] = asked[n.selector] || n.rule.action.namesPlaces()
 	}
-	for _, g := range p.plan.guesses {
+	for _, g := range plan.guesses {
 		o := g.override.Value()
 		if o.action == ignore && asked[o.selector] {
 			continue
 		}
-		if g.ties == nil || p.plan.reasonOf(g.ties).reason == Depends {
+		if g.ties == nil || plan.reasonOf(g.ties).reason == Depends {
 			p.ask(o.action, o.table, o.selector, o.unless)
 		}
 	}
@@ -66,7 +64,7 @@ func (p *Plan) linkRuns(g graph) {
 }
 
 func (p *Plan) noteRequest(held, other *entry) {
-	if p.causes[held.index].reason == "" {
+	if p.ownCause(held).reason == "" {
 		return
 	}
 	for _, r := range held.rows {
@@ -114,12 +112,12 @@ func (r *row) family() (f family, known bool) {
 	return f, known
 }
 
-var retired = lazy.Regexp(`(?i)(deleted|removed|archived|active|current|valid_?(to|until))`)
+var namesRetirement = nameTest(`(?i)(deleted|removed|archived|active|current|valid_?(to|until))`)
 
 // retires reports whether an update is a soft delete.
 func (r *row) retires() bool {
-	return r.Before != nil && slices.ContainsFunc(r.table.Columns, func(c *Column) bool {
-		return r.sets(c.index) && retired().MatchString(c.Name)
+	return r.Before != none && slices.ContainsFunc(r.table.Columns, func(c *Column) bool {
+		return r.sets(c.index) && namesRetirement(c.Name)
 	})
 }
 
@@ -139,17 +137,17 @@ func (p *Plan) linkReplacements(g graph, rows []*row) {
 		}
 		f, known := r.family()
 		switch {
-		case r.After == nil || r.retires():
+		case r.After == none || r.retires():
 			replaces(families[f], r.table.owner(), notOwner)
 			if known {
 				families[f] = r.entry
 			}
-			for _, k := range r.keys {
+			for _, k := range r.keys() {
 				keys[k] = r.entry
 			}
-		case r.Before == nil:
+		case r.Before == none:
 			replaces(families[f], r.table.owner(), notOwner)
-			for _, k := range r.keys {
+			for _, k := range r.keys() {
 				replaces(keys[k], nil, notReplaced)
 			}
 		}

@@ -109,8 +109,10 @@ func (p *Plan) listed(e *entry, clashes, private bool) Held {
 		Seqno: e.Seqno, Piece: p.pieceOf[e.index].name(), At: e.At.UTC(), Reason: c.reason, Why: c.why,
 		Statements: e.shownStatements(private),
 	}
-	for _, also := range p.further[e] {
-		h.Also = append(h.Also, string(also.reason)+": "+also.why)
+	for i, also := range p.causes[e.index] {
+		if i > 0 {
+			h.Also = append(h.Also, string(also.reason)+": "+also.why)
+		}
 	}
 	if len(e.rows) > 0 {
 		h.Rows = []HeldRow{}
@@ -131,8 +133,8 @@ func (e *entry) shownStatements(private bool) []string {
 
 func (p *Plan) keptRows(e *entry) (kept []*row) {
 	for _, r := range e.rows {
-		if theirs := p.clashes[r]; theirs != nil {
-			kept = append(kept, theirs)
+		if !r.table.Sequence && p.clashes[r.order] != nil {
+			kept = append(kept, p.clashes[r.order])
 		}
 	}
 	return kept
@@ -179,10 +181,10 @@ func (r *row) listed(private bool) HeldRow {
 	h.Before, h.After = map[string]*string{}, map[string]*string{}
 	for i, c := range r.table.Columns {
 		h.columns = append(h.columns, c.Name)
-		if r.Before != nil && !r.at(r.Before, i).Absent {
+		if r.Before != none && !r.at(r.Before, i).Absent {
 			h.Before[c.Name] = c.shown(r.at(r.Before, i))
 		}
-		if r.After != nil && !r.at(r.After, i).Absent {
+		if r.After != none && !r.at(r.After, i).Absent {
 			h.After[c.Name] = c.shown(r.at(r.After, i))
 		}
 	}

@@ -32,7 +32,7 @@ func TestTheLostRowsAreOnDiskBeforeThePlanAndGetTheirFatesAfterIt(t *testing.T) 
 	}
 }
 
-func TestPlansTakeNoMoreMemoryThanEstimated(t *testing.T) {
+func TestAPlanTakesBetweenTheLeastAndTheAmpleMemory(t *testing.T) {
 	live := func() int64 {
 		var m runtime.MemStats
 		runtime.GC()
@@ -44,8 +44,8 @@ func TestPlansTakeNoMoreMemoryThanEstimated(t *testing.T) {
 	s.sell(s.kept, 1000, 5001, func(i int) int { return i })
 	study := NewStudy(&s.Saved)
 	plan, proposal := study.NewPlan(nil, false), study.Propose(false)
-	if took := live() - before; took > study.Memory() {
-		t.Errorf("%d bytes, and %d were estimated", took, study.Memory())
+	if took := live() - before; took < s.LeastMemory() || took > s.AmpleMemory() {
+		t.Errorf("it took %d bytes, want %d to %d", took, s.LeastMemory(), s.AmpleMemory())
 	}
 	runtime.KeepAlive(plan)
 	runtime.KeepAlive(proposal)

@@ -13,8 +13,7 @@ import (
 // compoundReference is one to a key of several columns.
 type compoundReference struct {
 	columns []int
-	parent  *Definition
-	key     int
+	parent  tableKey
 }
 
 var (
@@ -91,7 +90,8 @@ func (d *Definition) declare(k ForeignKey, parent *Definition) {
 
 // addCompound adds the keys of the parent for which the table has all columns.
 func (d *Definition) addCompound(parent *Definition, columnFor func(target *Column) *Column) {
-	for index, key := range parent.Keys {
+	for index := range length(parent.Keys) {
+		key := parent.Keys[index]
 		var columns []int
 		for _, i := range key {
 			if c := columnFor(parent.Columns[i]); c != nil {
@@ -99,7 +99,7 @@ func (d *Definition) addCompound(parent *Definition, columnFor func(target *Colu
 			}
 		}
 		if len(key) > 1 && len(columns) == len(key) {
-			d.compound = append(d.compound, compoundReference{columns, parent, index})
+			d.compound = append(d.compound, compoundReference{columns, tableKey{parent, index}})
 		}
 	}
 }

@@ -35,7 +35,7 @@ func (g graph) join(a, b *entry) {
 }
 
 func (p *Plan) makePieces() {
-	g, rows := make(graph, len(p.lost.entries)), p.active(p.lost)
+	g, rows := make(graph, len(p.lost.entries)), p.active
 	p.linkRuns(g)
 	p.linkCounters(g)
 	for _, r := range p.lost.rows {
@@ -55,9 +55,9 @@ func (p *Plan) makePieces() {
 
 // linkKeys keeps the changes of a row in order, and the uses of a unique value.
 func (p *Plan) linkKeys(g graph, rows []*row) {
-	last := map[key]*entry{}
+	last := perKey[*entry](p.lost)
 	for _, r := range rows {
-		for _, k := range r.keys {
+		for _, k := range r.keys() {
 			if last[k] != nil {
 				g.need(r.entry, last[k])
 			}
@@ -84,8 +84,8 @@ func (p *Plan) linksOf(r *row) (links []link) {
 		}
 	}
 	keys := r.parentKeys()
-	if r.Before != nil && p.lost.hasMade(r) {
-		keys = append(keys, r.keys[0])
+	if r.Before != none && p.lost.hasMade(r) {
+		keys = append(keys, r.keys()[0])
 	}
 	for _, k := range keys {
 		if parent := p.lost.madeKeys[k]; parent != nil {
@@ -175,8 +175,8 @@ func (p *Plan) addPiece(g graph, entries []*entry) {
 	for _, e := range entries {
 		p.pieceOf[e.index] = w
 		hasWork = hasWork || slices.ContainsFunc(e.rows, func(r *row) bool { return !p.rules.has(skip, r, nil) })
-		if w.blamed == nil && p.causes[e.index].reason != "" {
-			w.cause, w.blamed = p.causes[e.index], e
+		if w.blamed == nil && p.ownCause(e).reason != "" {
+			w.cause, w.blamed = p.ownCause(e), e
 		}
 	}
 	needed := map[*entry]bool{}
@@ -201,8 +201,8 @@ func (p *Plan) addPiece(g graph, entries []*entry) {
 func (p *Plan) reasonOf(e *entry) cause {
 	w := p.pieceOf[e.index]
 	switch {
-	case p.causes[e.index].reason != "":
-		return p.causes[e.index]
+	case p.ownCause(e).reason != "":
+		return p.ownCause(e)
 	case w.blamed == nil || w.cause.reason == Skipped:
 		return w.cause
 	case p.pieceOf[w.blamed.index] == w:
@@ -214,10 +214,8 @@ func (p *Plan) reasonOf(e *entry) cause {
 // reasonsOf returns all causes in a piece, or else that of a piece that it needs.
 func (p *Plan) reasonsOf(w *piece) (all []cause) {
 	for _, e := range w.entries {
-		for _, c := range append([]cause{p.causes[e.index]}, p.further[e]...) {
-			if c.reason != "" {
-				all = lists.AppendNew(all, c)
-			}
+		for _, c := range p.causes[e.index] {
+			all = lists.AppendNew(all, *c)
 		}
 	}
 	if all == nil {

@@ -39,23 +39,26 @@ type Plan struct {
 	pieces []*piece // each after those that it needs
 
 	rules   Rules
-	causes  []cause // the first, by the index of an entry, as is pieceOf
+	active  []*row           // the lost rows that need a statement
+	leftOut []bool           // by the order of a lost row
+	causes  [][]*cause       // by the index of an entry, as is pieceOf
+	known   map[cause]*cause // so that each text is kept once
 	pieceOf []*piece
-	further map[*entry][]cause
-	clashes map[*row]*row    // with a row of the kept side
-	moves   map[*id]bool     // the ids that may get a new value
+	clashes []*row           // with a row of the kept side, by the order of a lost one
+	moves   []bool           // whether a new id may get another value, by its number, as is pinned
 	twins   map[string][]*id // by value: ids of several tables that one place may stand for
 	merges  map[*row]bool    // the new rows that may turn out to be kept ones
-	pinned  map[*id]*Column  // those that a rule would let move, but for a value in this column
+	pinned  []*Column        // a rule would let it move, but for a value in this column
 	guesses []assumption
 }
 
 // NewPlan decides. despiteGaps leaves it to the checks in the SQL to find what missing transactions have done.
 func (s *Study) NewPlan(rules Rules, despiteGaps bool) *Plan {
 	p := &Plan{
-		Study: s, rules: rules, causes: make([]cause, len(s.lost.entries)),
-		clashes: map[*row]*row{}, further: map[*entry][]cause{},
+		Study: s, rules: rules, causes: make([][]*cause, len(s.lost.entries)), known: map[cause]*cause{},
+		clashes: make([]*row, len(s.lost.rows)),
 	}
+	p.findActive()
 	for _, e := range s.lost.entries {
 		p.checkEntry(e)
 	}
@@ -76,12 +79,19 @@ func (s *Study) NewPlan(rules Rules, despiteGaps bool) *Plan {
 }
 
 func (p *Plan) hold(e *entry, reason Reason, why string) {
-	switch c, first := (cause{reason, why}), &p.causes[e.index]; {
-	case first.reason == "":
-		*first = c
-	case *first != c:
-		p.further[e] = lists.AppendNew(p.further[e], c)
+	c := cause{reason, why}
+	if p.known[c] == nil {
+		p.known[c] = new(c)
 	}
+	p.causes[e.index] = lists.AppendNew(p.causes[e.index], p.known[c])
+}
+
+// ownCause returns the first that speaks against the transaction itself, or the zero cause.
+func (p *Plan) ownCause(e *entry) cause {
+	if len(p.causes[e.index]) == 0 {
+		return cause{}
+	}
+	return *p.causes[e.index][0]
 }
 
 func (p *Plan) checkEntry(e *entry) {
@@ -94,8 +104,8 @@ func (p *Plan) checkEntry(e *entry) {
 		p.hold(e, Unsupported, "it is a fragment of streaming replication, and may have been rolled back")
 	case e.Undecoded != "":
 		p.hold(e, Unsupported, e.Undecoded)
-	case e.unread != nil:
-		p.hold(e, Unsupported, e.unread.Error())
+	case p.lost.unread[e] != nil:
+		p.hold(e, Unsupported, p.lost.unread[e].Error())
 	}
 	for _, r := range e.rows {
 		if c := p.tableCause(r); c.reason != "" && !p.leavesOut(r) {
@@ -120,7 +130,7 @@ func (s *Study) tableCause(r *row) cause {
 		return because(Schema, "% was altered, or its columns differ on the kept side")
 	case !d.Plain:
 		return because(Unsupported, "% is not a plain InnoDB table")
-	case d.identity() == nil && r.Before != nil:
+	case d.identity() == nil && r.Before != none:
 		return because(NoKey, "% has no primary key, so the row cannot be found")
 	case r.lacksValues(r.Before) || r.lacksValues(r.After):
 		return because(Unsupported, "% has a compressed column, or binlog_row_image was not FULL")
@@ -135,8 +145,8 @@ func (s *Study) tableCause(r *row) cause {
 }
 
 func (r *row) size() (bytes int) {
-	for _, image := range []writeset.Image{r.Before, r.After} {
-		for i := range image {
+	for _, image := range []image{r.Before, r.After} {
+		for i := range r.columnsOf(image) {
 			bytes += len(r.at(image, i).Data)
 		}
 	}
@@ -144,8 +154,8 @@ func (r *row) size() (bytes int) {
 }
 
 // lacksValues disregards generated columns, which newer servers leave out.
-func (r *row) lacksValues(image writeset.Image) bool {
-	for i := range image {
+func (r *row) lacksValues(image image) bool {
+	for i := range r.columnsOf(image) {
 		if v := r.at(image, i); (v.Absent || v.Class() == writeset.Opaque) && !r.table.Columns[i].generated() {
 			return true
 		}
@@ -154,17 +164,17 @@ func (r *row) lacksValues(image writeset.Image) bool {
 }
 
 func (r *row) cascades() bool {
-	for i := range r.Before {
+	for i := range r.columnsOf(r.Before) {
 		if r.table.Columns[i].Cascades && r.sets(i) {
 			return true
 		}
 	}
-	return r.After == nil && r.table.DeleteCascades
+	return r.After == none && r.table.DeleteCascades
 }
 
 // hasMade reports whether the row did not exist before the split.
 func (s *side) hasMade(r *row) bool {
-	return len(r.keys) > 0 && s.madeKeys[r.keys[0]] != nil && s.removedKeys[r.keys[0]] == nil
+	return len(r.keys()) > 0 && s.madeKeys[r.keys()[0]] != nil && s.removedKeys[r.keys()[0]] == nil
 }
 
 // treatment is how the change of one column is restored.
@@ -203,12 +213,28 @@ func (p *Plan) commutes(r *row) bool {
 
 // leavesOut reports whether a change needs no statement. Sequences are set once, for all pieces.
 func (p *Plan) leavesOut(r *row) bool {
-	onlySkipped := p.commutes(r) && !p.changes(r, asDifference) && !p.lost.hasMade(r)
-	return onlySkipped || r.table.Sequence || p.passing[r] != nil || p.rules.has(skip, r, nil)
+	switch {
+	case r.table.Sequence:
+		return true
+	case r.entry.side == p.lost:
+		return p.leftOut[r.order]
+	}
+	return p.isNeedless(r)
 }
 
-// active returns the rows of a side that need a statement.
-func (p *Plan) active(s *side) []*row { return slices.DeleteFunc(slices.Clone(s.rows), p.leavesOut) }
+func (p *Plan) isNeedless(r *row) bool {
+	onlySkipped := p.commutes(r) && !p.changes(r, asDifference) && !p.lost.hasMade(r)
+	return onlySkipped || p.passing[r] != nil || p.rules.has(skip, r, nil)
+}
+
+// findActive decides once which lost rows need a statement.
+func (p *Plan) findActive() {
+	p.leftOut = make([]bool, len(p.lost.rows))
+	for _, r := range p.lost.rows {
+		p.leftOut[r.order] = p.isNeedless(r)
+	}
+	p.active = slices.DeleteFunc(slices.Clone(p.lost.rows), p.leavesOut)
+}
 
 // checkGaps also holds back what comes just before a gap: the rest of its piece may be in there.
 func (p *Plan) checkGaps() {

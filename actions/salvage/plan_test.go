@@ -263,8 +263,9 @@ func BenchmarkPlan(b *testing.B) {
 			for b.Loop() {
 				proposal, out := NewStudy(&s.Saved).Propose(false), bufio.NewWriter(io.Discard)
 				proposal.Write(out)
-				proposal.plan.WriteSQL(out)
-				proposal.plan.WriteRows(out)
+				plan := proposal.plan(false)
+				plan.WriteSQL(out)
+				plan.WriteRows(out)
 			}
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*transactions), "ns/transaction")
 		})

@@ -104,9 +104,9 @@ func (p *Plan) pointsRight(r *row, c *Column, table string) bool {
 	if table == "" {
 		return moving == nil
 	}
-	made := p.lost.made[value]
+	made := slices.Collect(p.lost.made.withValue(value))
 	meant := made[slices.IndexFunc(made, func(d *id) bool { return d.column.table.Table == table })]
-	follows := slices.Contains(moving, meant) || (moving == nil && !p.moves[meant])
+	follows := slices.Contains(moving, meant) || (moving == nil && !p.moves[meant.number])
 	return follows && p.pieceOf[meant.row.entry.index].blamed == nil
 }
 

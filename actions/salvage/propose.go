@@ -9,16 +9,17 @@ import (
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model"
 )
 
 // What names say. They only shape the proposal, which a person reviews.
 var (
-	disposable = lazy.Regexp(`(?i)(session|cache|transient|cron)`)
-	statistics = lazy.Regexp(`(?i)(^|_)stat(istic)?s$`)
-	queue      = lazy.Regexp(`(?i)(job|queue)s?$`)
-	position   = lazy.Regexp(`(?i)(^|_)(lft|rgt|left|right|pos|position|sort|order|rank|index|level|status|state)$`)
-	label      = lazy.Regexp(`(?i)(name|title|slug|tag|label|(^|_)(day|date))$`)
-	stamp      = lazy.Regexp(`(?i)(touched|updated|modified|changed|last_?(seen|login|active|visit|update))`)
+	disposable      = lazy.Regexp(`(?i)(session|cache|transient|cron)`)
+	namesStatistics = nameTest(`(?i)(^|_)stat(istic)?s$`)
+	namesQueue      = nameTest(`(?i)(job|queue)s?$`)
+	namesPosition   = nameTest(`(?i)(^|_)(lft|rgt|left|right|pos|position|sort|order|rank|index|level|status|state)$`)
+	namesLabel      = nameTest(`(?i)(name|title|slug|tag|label|(^|_)(day|date))$`)
+	namesStamp      = nameTest(`(?i)(touched|updated|modified|changed|last_?(seen|login|active|visit|update))`)
 )
 
 // Proposal is the rules that the data suggests, and the entries on which only a person can decide.
@@ -29,8 +30,10 @@ type Proposal struct {
 	notes    map[note]string
 	growth   map[*Definition]int // in rows, on the losing side
 	referred map[*Definition]bool
-	plan     *Plan // with the rules
-	given    Rules // those of them that are the person's
+	given    Rules // those of the rules that are the person's
+
+	// These count the transactions and the pieces of a plan with the rules. That is too large to keep beside another.
+	restored, settled, held int
 }
 
 // note is the key of what is said beside an entry.
@@ -50,7 +53,7 @@ func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 	p.survey()
 	p.proposeForHotRows()
 	plan := s.NewPlan(p.Rules, true)
-	rows := plan.active(s.lost)
+	rows := plan.active
 	p.proposeReferences(plan.doubtsOf(rows))
 	for _, r := range rows {
 		if d := s.lost.idOf(r); d != nil && !p.Rules.renumbers(d.column) {
@@ -58,16 +61,23 @@ func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 		}
 	}
 	p.proposeToMerge(rows)
-	p.plan = s.NewPlan(slices.DeleteFunc(slices.Clone(p.Rules), p.isLeftOut), despiteGaps)
+	plan = p.plan(despiteGaps)
 	for _, r := range rows {
-		p.askAboutCause(r)
+		p.askAboutCause(plan, r)
 	}
-	p.askAboutGuesses()
+	p.askAboutGuesses(plan)
+	_, p.restored = plan.Restored()
+	p.settled, p.held = plan.settled(), plan.held()
 	slices.SortStableFunc(p.Rules, func(a, b *rule) int {
 		return cmp.Or(cmp.Compare(a.table.Schema, b.table.Schema),
 			slices.Index(ruleActions, a.action)-slices.Index(ruleActions, b.action))
 	})
 	return p
+}
+
+// plan applies the rules as they stand in the file.
+func (p *Proposal) plan(despiteGaps bool) *Plan {
+	return p.NewPlan(slices.DeleteFunc(slices.Clone(p.Rules), p.isLeftOut), despiteGaps)
 }
 
 // isLeftOut reports whether the person's file lacks a rule that would act even without entries.
@@ -94,26 +104,29 @@ func (p *Proposal) ask(a action, d *Definition, s selector, why string, targets 
 }
 
 // askAboutCause offers a rule against what holds a change back.
-func (p *Proposal) askAboutCause(r *row) {
+func (p *Proposal) askAboutCause(plan *Plan, r *row) {
 	if c := p.tableCause(r); c.reason != "" {
 		p.ask(skip, r.table, selector{table: r.table}, "if its lost rows do not matter: "+c.why)
 	}
-	if d, found := p.doubles[r]; found && !p.plan.isExplained(r, d.column) {
+	if d, found := p.doubles[r]; found && !plan.isExplained(r, d.column) {
 		p.ask(ignore, r.table, r.placeOf(d.column, r.After).selector(), "if two rows may have the same number here")
 		return
 	}
-	if p.plan.clashes[r] != nil && p.plan.pinned[p.lost.idOf(r)] == nil {
-		p.askAboutClash(r)
+	if plan.clashes[r.order] == nil {
+		return
+	}
+	if d := p.lost.idOf(r); d == nil || plan.pinned[d.number] == nil {
+		p.askAboutClash(plan, r)
 	}
 }
 
-func (p *Proposal) askAboutClash(r *row) {
-	if isPlain := r.table.firstColumn(func(c *Column) bool { return c.kind != nil }) == nil; isPlain && r.After == nil {
+func (p *Proposal) askAboutClash(plan *Plan, r *row) {
+	if isPlain := r.table.firstColumn(func(c *Column) bool { return c.kind != nil }) == nil; isPlain && r.After == none {
 		p.ask(skip, r.table, selector{table: r.table}, "if its lost rows do not matter: it clashes where rows are deleted")
 	}
 	for _, c := range r.table.Columns {
 		at := r.placeOf(c, r.last())
-		switch changed := r.Before != nil && r.sets(c.index) && !c.inKey() && p.plan.treatment(r, c) == exactly; {
+		switch changed := r.Before != none && r.sets(c.index) && !c.inKey() && plan.treatment(r, c) == exactly; {
 		case p.counters[at]:
 			p.ask(separate, r.table, at.selector(), notCounter)
 		case changed && r.mayBeQuantity(at):
@@ -130,13 +143,18 @@ func (p *Proposal) askAboutClash(r *row) {
 
 func (r *row) mayBeQuantity(at place) bool {
 	_, isNumber := r.difference(at.column.index)
-	return isNumber && !r.hasTime(at.column) && !identifier().MatchString(at.label()) && at.column.parent == nil
+	return isNumber && !r.hasTime(at.column) && !namesID(at.label()) && at.column.parent == nil
 }
 
 func (p *Proposal) survey() {
 	p.growth, p.referred = map[*Definition]int{}, map[*Definition]bool{}
 	for _, r := range p.lost.rows {
-		p.growth[r.table] += min(len(r.After), 1) - min(len(r.Before), 1)
+		if r.Before == none {
+			p.growth[r.table]++
+		}
+		if r.After == none {
+			p.growth[r.table]--
+		}
 	}
 	for _, d := range p.Tables {
 		for _, c := range d.Columns {
@@ -176,17 +194,18 @@ func (at place) selector() selector {
 
 // proposeForHotRows looks at the rows that several requests have changed.
 func (p *Proposal) proposeForHotRows() {
-	writers := map[key][]*run{}
-	for _, r := range slices.Concat(p.lost.rows, p.kept.rows) {
-		for _, k := range r.keys {
-			isNewID := p.lost.madeKeys[k] != nil && r.table.Columns[r.table.Keys[k.index][0]].automatic()
-			if len(writers[k]) < 2 && (r.Before != nil || !isNewID) {
-				writers[k] = lists.AppendNew(writers[k], r.entry.run)
+	rows, writer, hot := slices.Concat(p.lost.rows, p.kept.rows), perKey[*run](p.lost), perKey[bool](p.lost)
+	for _, r := range rows {
+		for _, k := range r.keys() {
+			isNewID := p.lost.madeKeys[k] != nil && r.table.Columns[r.columnsOfKey(k)[0]].automatic()
+			if r.Before != none || !isNewID {
+				writer[k] = cmp.Or(writer[k], r.entry.run)
+				hot[k] = hot[k] || writer[k] != r.entry.run
 			}
 		}
 	}
-	for _, r := range slices.Concat(p.lost.rows, p.kept.rows) {
-		if !slices.ContainsFunc(r.keys, func(k key) bool { return len(writers[k]) > 1 }) || p.proposeSkip(r) {
+	for _, r := range rows {
+		if !slices.ContainsFunc(r.keys(), func(k key) bool { return hot[k] }) || p.proposeSkip(r) {
 			continue
 		}
 		for _, c := range r.table.Columns {
@@ -200,7 +219,7 @@ func (p *Proposal) proposeForHotRows() {
 func (p *Proposal) proposeSkip(r *row) bool {
 	byText := r.table.firstColumn(func(c *Column) bool { return c.identifies() && !c.integer }) != nil
 	isDisposable := byText && disposable().MatchString(r.table.Table)
-	isDrained := queue().MatchString(r.table.Table) && p.growth[r.table] == 0
+	isDrained := namesQueue(r.table.Table) && p.growth[r.table] == 0
 	if (isDisposable || isDrained) && !p.referred[r.table] {
 		p.choose(skip, r.table, selector{table: r.table})
 		return true
@@ -212,7 +231,7 @@ func (p *Proposal) proposeSkip(r *row) bool {
 	name := r.placeOf(c, r.last()).kind
 	at := disposable().FindStringIndex(name)
 	rebuilt := func(k key) bool { return p.lost.removedKeys[k] != nil && p.lost.madeKeys[k] != nil }
-	if isCache := c.kind.identifies() && slices.ContainsFunc(r.keys, rebuilt); at == nil && !isCache {
+	if isCache := c.kind.identifies() && slices.ContainsFunc(r.keys(), rebuilt); at == nil && !isCache {
 		return false
 	}
 	if at != nil && at[1] < len(name) {
@@ -222,20 +241,26 @@ func (p *Proposal) proposeSkip(r *row) bool {
 	return true
 }
 
+// addsTo returns the pattern of a statement that changes a column by a difference.
+var addsTo = remembered(func(column string) *regexp.Regexp {
+	const longest = 256 // the bytes of 64 characters; only a damaged file has more
+	name := "`?" + regexp.QuoteMeta(model.Printable(column, longest)) + "`?"
+	return regexp.MustCompile(`(?i)` + name + `\s*=[^,=]*` + name + `\s*[-+]`)
+})
+
 func (p *Proposal) proposeForColumn(r *row, at place) {
 	_, isNumber := r.difference(at.column.index)
-	name := "`?" + regexp.QuoteMeta(at.column.Name) + "`?"
 	counts := func() bool {
-		relative, _ := regexp.MatchString(`(?i)`+name+`\s*=[^,=]*`+name+`\s*[-+]`, r.change.Statement)
-		return amount().MatchString(at.label()) || (relative && !at.isNumbering())
+		relative := addsTo(at.column.Name).MatchString(r.change.Statement)
+		return namesAmount(at.label()) || (relative && !at.isNumbering())
 	}
 	switch {
 	case p.Rules.has(add, r, at.column) || p.counters[at] || p.evidence.parentsOf(at) != nil:
-	case stamp().MatchString(at.label()) || strings.Contains(at.column.Extra, "on update"):
+	case namesStamp(at.label()) || strings.Contains(at.column.Extra, "on update"):
 		p.choose(skip, r.table, at.selector())
-	case isNumber && !position().MatchString(at.label()) && counts():
+	case isNumber && !namesPosition(at.label()) && counts():
 		p.choose(add, r.table, at.selector())
-	case statistics().MatchString(r.table.Table):
+	case namesStatistics(r.table.Table):
 		p.choose(skip, r.table, at.selector())
 	}
 }
@@ -245,12 +270,12 @@ func (p *Proposal) proposeForColumn(r *row, at place) {
 func (p *Proposal) proposeToMerge(rows []*row) {
 	theirs, merged := map[family]bool{}, map[*Definition]bool{}
 	for _, r := range p.kept.rows {
-		if r.Before == nil && r.table.labels() != nil {
+		if r.Before == none && r.table.labels() != nil {
 			theirs[p.content(r)] = true
 		}
 	}
 	for _, r := range rows {
-		if r.Before != nil {
+		if r.Before != none {
 			continue
 		}
 		refers := func(i int) bool { return p.evidence.parentsOf(place{column: r.table.Columns[i]}) != nil }
@@ -285,7 +310,7 @@ func (p *Proposal) content(r *row) family {
 // labels returns the columns by which people name a row of the table, or nil.
 func (d *Definition) labels() []int {
 	for _, key := range d.Keys {
-		if label().MatchString(d.Columns[key[len(key)-1]].Name) {
+		if namesLabel(d.Columns[key[len(key)-1]].Name) {
 			return key
 		}
 	}

@@ -38,10 +38,8 @@ func compareTallies(a, b *tally) int { return cmp.Or(b.hits()-a.hits(), cmp.Comp
 // referrersOfRemoved returns the columns that are named after a key from which the losing side has removed old rows.
 func (s *Study) referrersOfRemoved() (all []*Column) {
 	removed := map[*Column]bool{}
-	for _, ids := range s.lost.removed {
-		for _, d := range ids {
-			removed[d.column] = true
-		}
+	for _, d := range s.lost.removed.all {
+		removed[d.column] = true
 	}
 	for _, d := range s.Tables {
 		for _, c := range d.Columns {

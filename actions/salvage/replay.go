@@ -70,7 +70,7 @@ func (d *id) literal() string { return d.column.literal(d.row.at(d.row.After, d.
 
 // current returns an expression for the value that an id has on the kept side.
 func (p *replay) current(d *id) string {
-	if !p.moves[d] {
+	if !p.moves[d.number] {
 		return d.literal()
 	}
 	if p.variables[d] == "" {
@@ -121,7 +121,7 @@ func (p *replay) unchanged(r *row) string {
 	var terms []string
 	for _, c := range r.table.Columns {
 		how := p.treatment(r, c)
-		mayDiffer := how == loosely || (how == asDifference && r.After != nil)
+		mayDiffer := how == loosely || (how == asDifference && r.After != none)
 		if !c.generated() && !mayDiffer {
 			terms = append(terms, c.exact()+" <=> "+p.value(r, c, true))
 		}
@@ -182,7 +182,8 @@ func (r *row) leniently(statement string) string {
 
 func (p *replay) insert(r *row) {
 	d, choice := p.lost.idOf(r), ""
-	if p.moves[d] {
+	moves := d != nil && p.moves[d.number]
+	if moves {
 		choice = p.choose(d)
 	}
 	var values []string
@@ -196,7 +197,7 @@ func (p *replay) insert(r *row) {
 		statement = p.orMerge(r, d, statement)
 	}
 	p.add(statement)
-	if p.moves[d] {
+	if moves {
 		p.add(fmt.Sprintf("SET %[1]s = COALESCE(%[1]s, LAST_INSERT_ID()); "+
 			"IF %[1]s <> %[2]s THEN INSERT INTO %[3]s VALUES (%[4]s, %[5]s, %[2]s, %[1]s); END IF",
 			p.variables[d], d.literal(), p.ids, r.entry.ledgerID(), quote.Literal(r.table.String())))
@@ -256,7 +257,7 @@ func (p *replay) choose(d *id) (statement string) {
 
 // isTaken also counts an id whose row the kept side has deleted again: others may still refer to it.
 func (p *replay) isTaken(d *id) string {
-	if idIn(p.kept.made[d.value], d.column) != nil {
+	if d.taken {
 		return "TRUE"
 	}
 	return d.column.has(d.literal())
@@ -285,7 +286,7 @@ func (p *replay) fresh(twins []*id) string {
 func (p *replay) checkParents(r *row) {
 	for m := range r.mentions() {
 		for _, d := range slices.Concat(p.numbered(r, m), p.unexplained(r, m)) {
-			if !p.moves[d] && p.pieceOf[d.row.entry.index] != p.piece {
+			if !p.moves[d.number] && p.pieceOf[d.row.entry.index] != p.piece {
 				p.checkOnce("NOT EXISTS (SELECT 1"+p.mapping(d)+")", "a row that it refers to has a new id: use the same rules")
 			}
 		}
@@ -297,7 +298,7 @@ func (p *replay) checkParents(r *row) {
 			continue
 		}
 		parent := p.undeclaredParent(c)
-		if parent != nil && idIn(slices.Concat(p.lost.made[value], p.lost.removed[value]), parent) == nil {
+		if parent != nil && !p.lost.knows(parent, value) {
 			// A value that the column has already, such as one for "nobody", makes nothing worse.
 			literal := c.literal(r.at(r.After, c.index))
 			p.checkOnce(parent.has(literal)+" OR "+c.has(literal),

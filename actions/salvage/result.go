@@ -70,6 +70,13 @@ func (r *Result) create(name string, content func(*bufio.Writer)) error {
 	return nil
 }
 
+// writeAll leaves errors to the writer's Flush.
+func writeAll(out *bufio.Writer, texts ...string) {
+	for _, text := range texts {
+		_, _ = out.WriteString(text)
+	}
+}
+
 func (r *Result) path(name string) string { return filepath.Join(r.Dir, name) }
 
 // Report fits a screen.
@@ -112,14 +119,14 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 	}
 	withRules := 0
 	if r.Proposal != nil {
-		withRules = r.Proposal.plan.settled()
+		withRules = r.Proposal.settled
 	}
 	if withRules > r.Plan.settled() {
 		lines = append(lines, fmt.Sprintf("With the proposed rules, %d %% of the transactions are restored or skipped. "+
 			"Review %[2]s, and run this again with --rules %[2]s and a new --output.",
 			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
 	}
-	if r.Proposal != nil && r.Proposal.plan.held() > 0 && r.Proposal.questions() > 0 {
+	if r.Proposal != nil && r.Proposal.held > 0 && r.Proposal.questions() > 0 {
 		lines = append(lines, r.path("rules.toml")+" has "+humanize.Count(r.Proposal.questions(), "open question")+
 			". Each answer may bring more back.")
 	}
@@ -127,7 +134,7 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 		lines = append(lines,
 			"After the restore, empty the application's cache: "+humanize.Some(caches)+" may have old data.")
 	}
-	if len(r.Plan.moves) > 0 && restored > 0 {
+	if r.Plan.renumbers() && restored > 0 {
 		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")
 	}
 	if has(NoDefinition) {

@@ -86,7 +86,7 @@ func (s *Reading) writeRows(out *bufio.Writer, fateOf fateFinder) {
 		log.add(fmt.Sprintf("%d, %s, %s, %s, %d, %s", index+1, seqnoAndTime(t), f.columns, f.why, t.Client.Connection,
 			quote.Literal(excerpt(statementsOf(t)))))
 		for i := range t.Changes {
-			if rows, _ := decode.rows(&t.Changes[i]); len(rows) > 0 && !rows[0].table.Sequence {
+			if rows := decode.glance(&t.Changes[i]); len(rows) > 0 && !rows[0].table.Sequence {
 				tables.Add(rows[0].table, batch{&t.Changes[i], index, order})
 				order += len(rows)
 			}
@@ -97,10 +97,9 @@ func (s *Reading) writeRows(out *bufio.Writer, fateOf fateFinder) {
 	for _, d := range tables.Keys {
 		table := newLoader(out, quote.Name(schema, d.unusedName(used)), definitionOf(d.Columns))
 		for _, b := range tables.Of[d] {
-			rows, _ := decode.rows(b.change) // the plan holds back a transaction of which some are missing
-			for i, r := range rows {
+			for i, r := range decode.glance(b.change) {
 				r.order = b.order + i
-				table.addImages(r, seqnoAndTime(all[b.index])+", "+fateOf(b.index, r.order).columns)
+				table.addImages(&r, seqnoAndTime(all[b.index])+", "+fateOf(b.index, r.order).columns)
 			}
 		}
 		table.end()
@@ -142,16 +141,16 @@ func fitsAsName(name string) bool {
 var (
 	portable = lazy.Regexp(`^((tiny|small|medium|big)?int|decimal|float|double|year|date|datetime|time|` +
 		`(var)?(char|binary)|(tiny|medium|long)?(text|blob))(\(\d+(,\d+)?\))?( unsigned)?( |$)`)
-	asText     = lazy.Regexp(`^(enum|set|uuid|inet|json)`)
-	unicodeSet = lazy.Regexp(`^(utf|ucs)\w+$`)
-	ownName    = lazy.Regexp(`(?i)^_+(row|image|operation|seqno|at|piece|reason)$`)
+	isShownAsText = nameTest(`^(enum|set|uuid|inet|json)`)
+	unicodeSet    = lazy.Regexp(`^(utf|ucs)\w+$`)
+	ownName       = lazy.Regexp(`(?i)^_+(row|image|operation|seqno|at|piece|reason)$`)
 )
 
 // portableType is one that MariaDB and MySQL both have, without defaults, checks or keys.
 func (c *Column) portableType() string {
 	full := strings.Replace(c.Type, "timestamp", "datetime", 1)
 	switch plain := strings.TrimSpace(portable().FindString(full)); {
-	case asText().MatchString(full):
+	case isShownAsText(full):
 		return "longtext"
 	case strings.HasPrefix(full, "bit"):
 		return "bigint unsigned"
@@ -178,13 +177,13 @@ func definitionOf(columns []*Column) string {
 	return strings.Join(append(parts, "PRIMARY KEY (_row, _image)"), ",\n  ")
 }
 
-func (r *row) portableValues(image writeset.Image) string {
+func (r *row) portableValues(image image) string {
 	var out strings.Builder
 	for i, c := range r.table.Columns {
 		switch v := r.at(image, i); {
 		case v.Absent || v.Null:
 			out.WriteString(", NULL")
-		case !c.integer && asText().MatchString(c.Type):
+		case !c.integer && isShownAsText(c.Type):
 			out.WriteString(", " + quote.Literal(*c.shown(v)))
 		default:
 			out.WriteString(", " + c.literal(v))
@@ -214,8 +213,8 @@ func newLoader(out *bufio.Writer, table, columns string) *loader {
 }
 
 func (l *loader) addImages(r *row, fate string) {
-	for k, image := range []writeset.Image{r.Before, r.After} {
-		if image != nil {
+	for k, image := range []image{r.Before, r.After} {
+		if image != none {
 			l.add(fmt.Sprintf("%d, '%s', '%s', %s%s", r.order+1, []string{"before", "after"}[k], r.change.Operation, fate,
 				r.portableValues(image)))
 		}
@@ -230,7 +229,7 @@ func (l *loader) add(values string) {
 	if l.bytes == 0 {
 		start = "REPLACE INTO " + l.table + " VALUES\n  ("
 	}
-	_, _ = l.out.WriteString(start + values + ")")
+	writeAll(l.out, start, values, ")")
 	l.bytes += len(values)
 }
 

@@ -196,7 +196,7 @@ func (s *selector) hasRow(r *row) bool {
 	if s.table != r.table || s.where == nil {
 		return s.table == r.table
 	}
-	if r.last() == nil {
+	if r.last() == none {
 		return false // asked of the table as a whole
 	}
 	value := *cmp.Or(s.where.shown(r.at(r.last(), s.where.index)), new(string))

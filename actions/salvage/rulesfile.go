@@ -52,8 +52,7 @@ func (s selector) text(schema string) string {
 
 // Write writes the file. Errors are those of the writer's Flush.
 func (p *Proposal) Write(out *bufio.Writer) {
-	_, restored := p.plan.Restored()
-	_, _ = fmt.Fprintf(out, rulesPreamble, len(p.lost.entries), restored, humanize.Count(p.questions(), "question"))
+	_, _ = fmt.Fprintf(out, rulesPreamble, len(p.lost.entries), p.restored, humanize.Count(p.questions(), "question"))
 	for i, r := range p.Rules {
 		if i == 0 || p.Rules[i-1].table.Schema != r.table.Schema {
 			_, _ = out.WriteString("\n[" + tomlKey(r.table.Schema) + "]\n")

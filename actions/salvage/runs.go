@@ -10,8 +10,8 @@ import (
 
 // run is what one connection did in one go: a request to the application, as far as that can be told.
 type run struct {
-	entries []*entry
-	builds  bool // it has a new row, and another that refers to it
+	first, last *entry
+	builds      bool // it has a new row, and another that refers to it
 }
 
 const (
@@ -27,7 +27,7 @@ const (
 func findRuns(entries []*entry) {
 	var clients lists.Groups[writeset.Client, *entry]
 	for _, e := range entries {
-		e.run = &run{entries: []*entry{e}}
+		e.run = &run{first: e, last: e}
 		if len(e.Statements) == 0 && !e.Local {
 			clients.Add(e.Client, e)
 		}
@@ -64,12 +64,12 @@ func cutRequests(period []*entry, forms *sqltext.Forms) {
 	if len(cuts) < pooledFrom {
 		cuts = pauses // which say least: a request may wait too
 	}
-	current := &run{}
+	current := period[0].run
 	for i, e := range period {
 		if cuts[i] && len(cuts) >= pooledFrom {
-			current = &run{}
+			current = e.run
 		}
-		e.run, current.entries = current, append(current.entries, e)
+		e.run, current.last = current, e
 	}
 }
 
@@ -105,6 +105,6 @@ func (e *entry) isExplicit() bool {
 // isRequestAfter reports whether the run looks like a request of its own, begun when the other had ended. The
 // statements of one request that a pool spreads over its connections do not.
 func (r *run) isRequestAfter(other *run) bool {
-	several := len(r.entries) > 1 || r.entries[0].isExplicit()
-	return several && r.entries[0].index > other.entries[len(other.entries)-1].index
+	several := r.first != r.last || r.first.isExplicit()
+	return several && r.first.index > other.last.index
 }

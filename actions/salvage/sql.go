@@ -157,7 +157,7 @@ func (p *Plan) raiseSequences() []string {
 	statements := map[string]string{}
 	for _, e := range p.lost.entries {
 		for _, r := range e.rows {
-			if r.table.Sequence && r.After != nil {
+			if r.table.Sequence && r.After != none {
 				next := r.table.Columns[0].literal(r.at(r.After, 0))
 				statements[r.name()] = "DO SETVAL(" + r.name() + ", " + next + ", FALSE)"
 			}
@@ -169,7 +169,7 @@ func (p *Plan) raiseSequences() []string {
 // makeGuards asks once for each table whether its columns are still the same, and whether it has no trigger.
 func (s *script) makeGuards() (statements []string) {
 	s.guards = map[use]string{}
-	for _, r := range s.active(s.lost) {
+	for _, r := range s.active {
 		u, d := use{r.table, r.change.Operation}, r.table
 		if s.guards[u] == "" && s.pieceOf[r.entry.index].blamed == nil {
 			s.guards[u] = fmt.Sprint("@same_", len(s.guards)+1)
@@ -238,6 +238,6 @@ func (b *blocks) add(statement string) {
 		_, _ = fmt.Fprintf(b.out, "    SET %s;\n"+blockEnd, step)
 		_, _ = fmt.Fprintf(b.out, blockStart, b.piece.name(), step+" AND @@in_transaction")
 	}
-	_, _ = b.out.WriteString("    " + statement + ";\n")
+	writeAll(b.out, "    ", statement, ";\n")
 	b.count, b.bytes = b.count+1, b.bytes+len(statement)
 }

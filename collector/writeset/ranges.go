@@ -45,6 +45,16 @@ func (rs Ranges) Span() Range {
 	return Range{rs[0].First, rs[len(rs)-1].Last}
 }
 
+// Above returns those of the seqnos that are higher than one.
+func (rs Ranges) Above(seqno int64) (higher Ranges) {
+	for _, r := range rs {
+		if r.Last > seqno {
+			higher = append(higher, Range{max(r.First, seqno+1), r.Last})
+		}
+	}
+	return higher
+}
+
 // Lacking returns what the set lacks of a range.
 func (rs Ranges) Lacking(of Range) (gaps Ranges) {
 	for _, r := range rs {

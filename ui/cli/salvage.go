@@ -21,6 +21,7 @@ import (
 	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/textfile"
 	"github.com/galeratop/galeratop/model"
@@ -94,24 +95,15 @@ func runSalvage(
 		memory = salvage.UsualMemory
 		debug.SetMemoryLimit(memory)
 	}
-	job, err := readSaved(ctx, std, res, sessions, f, o)
-	if job == nil {
-		return err
-	}
-	job.memory, job.result.Private = memory, res.private()
+	job := &salvageJob{memory: memory}
 	job.result.Dir = cmp.Or(o.output, time.Now().Format("salvage-20060102-150405"))
-	// Most of the work takes no context, so an interrupt leaves it behind.
-	done := make(chan error, 1)
-	safe.Go(func() { done <- job.run(ctx, std, o) })
-	select {
-	case err = <-done:
-	case <-ctx.Done():
-		err = fmt.Errorf("%w; delete the files that may be incomplete", context.Cause(ctx))
-	}
-	if path := job.rows.Load(); err != nil && path != nil {
-		return fmt.Errorf("%w; %s is whole, with all lost rows that could be read", err, *path)
-	}
-	return err
+	return job.supervise(ctx, func() error {
+		if err := job.read(ctx, std, res, sessions, f, o); err != nil || job.saved == nil {
+			return err
+		}
+		job.result.Private = res.private()
+		return job.run(ctx, std, o)
+	})
 }
 
 // salvageJob turns what was saved into a result.
@@ -120,15 +112,45 @@ type salvageJob struct {
 	dial   dialer // nil if no cluster is named
 	memory int64
 	result salvage.Result
+	begun  atomic.Bool            // files are being written
 	rows   atomic.Pointer[string] // the path of the lost rows, once they are on disk
+}
+
+// supervise leaves the work behind at an interrupt, or when it outgrows the memory. Most of it takes no context.
+func (j *salvageJob) supervise(ctx context.Context, work func() error) (err error) {
+	watched, stop := context.WithCancel(ctx)
+	defer stop()
+	done, cutShort := make(chan error, 1), make(chan error, 1)
+	safe.Go(func() { done <- work() })
+	safe.Go(func() { cutShort <- bounded.AwaitMemory(watched, j.memory) })
+	select {
+	case err = <-done:
+	case err = <-cutShort:
+		if errors.Is(err, bounded.ErrMemory) {
+			err = j.lacksMemory(2 * j.memory)
+		}
+		if j.begun.Load() {
+			err = fmt.Errorf("%w; delete the files that may be incomplete", err)
+		}
+	}
+	if path := j.rows.Load(); err != nil && path != nil {
+		return fmt.Errorf("%w; %s has all lost rows that were read", err, *path)
+	}
+	return err
+}
+
+// lacksMemory offers no restore in parts: a part could bring back half of an order.
+func (j *salvageJob) lacksMemory(ample int64) error {
+	return usage("too much for a restore.sql within %s of memory: run this again with GOMEMLIMIT=%[2]dGiB and a new "+
+		"--output, on a machine where %[2]d GiB are free", humanize.Bytes(j.memory), ample>>30+1)
 }
 
 type dialer func(context.Context) (*db.Session, error)
 
-// readSaved returns nil without an error if nothing is left to do.
-func readSaved(
+// read leaves saved nil without an error if nothing is left to do.
+func (j *salvageJob) read(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *salvageOptions,
-) (_ *salvageJob, err error) {
+) (err error) {
 	var named []string
 	for o.lost == nil && len(f.Args) > 0 &&
 		namesFiles(res.env, &config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
@@ -140,26 +162,23 @@ func readSaved(
 	var s *model.Snapshot
 	if namesServers(&f) {
 		if t, err = res.target(ctx, f); err != nil {
-			return nil, err
+			return err
 		}
 		if s, err = trackLosses(ctx, std, sessions, t); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	wantsFiles := named != nil || o.lost != nil || cmp.Or(o.output, o.rules) != ""
 	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
-		return nil, nil
+		return nil
 	}
-	job := &salvageJob{}
-	if job.saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
-		return nil, usage("%w", err)
+	if j.saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
+		return usage("%w", err)
 	}
 	if s != nil {
-		if job.dial, err = defineFrom(ctx, t, s, job.saved); err != nil {
-			return nil, err
-		}
+		j.dial, err = defineFrom(ctx, t, s, j.saved)
 	}
-	return job, nil
+	return err
 }
 
 func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) error {
@@ -169,6 +188,7 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 	if err != nil {
 		return usage("--rules %s: %w", o.rules, err)
 	}
+	j.begun.Store(true)
 	path, err := j.result.Begin(reading)
 	if err != nil {
 		return usage(unwritten, err)
@@ -176,16 +196,12 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 	if path != "" {
 		j.rows.Store(&path)
 	}
-	need := reading.Memory()
-	if need > j.memory {
-		if missing := j.saved.Lost.Missing(); missing != "" {
-			std.warn("lost, on " + j.saved.Lost.Node + ": " + missing)
-		}
-		return usage("too much for a restore.sql within %s of memory, and a part cannot be judged alone: run this again "+
-			"with GOMEMLIMIT=%[2]dGiB and a new --output, where %[2]d GiB are free", humanize.Bytes(j.memory), need>>30+1)
+	// With the files at hand, more memory gives a whole result where this run would have a gap.
+	oversized := j.saved.Lost.Oversize+j.saved.Kept.Oversize > 0
+	if (oversized && !o.despiteGaps) || j.saved.LeastMemory() > j.memory {
+		j.warnOfMissingRows(std, o)
+		return j.lacksMemory(j.saved.AmpleMemory())
 	}
-	const program = 32 << 20
-	debug.SetMemoryLimit(min(need+program, j.memory)) // else garbage adds more
 	study := salvage.NewStudy(j.saved)
 	if j.dial != nil {
 		session, err := j.dial(ctx)
@@ -204,6 +220,20 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 	}
 	_, err = io.WriteString(std.out, j.result.Report(std.columns()))
 	return err
+}
+
+// warnOfMissingRows says what lost-rows.sql lacks, and how to get that in parts.
+func (j *salvageJob) warnOfMissingRows(std *streams, o *salvageOptions) {
+	switch lost := j.saved.Lost; {
+	case lost.Oversize > 0:
+		first, last := max(lost.Gaps[0].First, 1), lost.Gaps[len(lost.Gaps)-1].Last
+		std.warn(fmt.Sprintf("the lost side has more writes than the limit of %s, so the seqnos %s are left out. Get "+
+			"their rows as a part of their own, with --host for the names of the columns:\n"+
+			"  galeratop writes --rows-of %d --to-seqno %d %s > more-rows.sql", humanize.Bytes(sides.Limit()), lost.Gaps,
+			first, last, model.Printable(quote.ShellLine(o.lost), 0)))
+	case lost.Missing() != "":
+		std.warn("lost, on " + lost.Node + ": " + lost.Missing())
+	}
 }
 
 func namesServers(f *config.Flags) bool {

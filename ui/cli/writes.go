@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"time"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -20,7 +23,8 @@ It reads the write-sets in galera.cache, so it needs neither a binary log nor pe
 host access, or copies of galera.cache, its page files, binary logs or a whole data directory.
 
 With --rows-of, it prints SQL that loads the rows of one transaction, before and after, into a schema of their own.
-Rows that a foreign key changed by cascade are not among them.`
+--to-seqno adds those of the transactions up to that one. Rows that a foreign key changed by cascade are not
+among them.`
 
 type writesOptions struct {
 	since, until timeFlag
@@ -28,13 +32,13 @@ type writesOptions struct {
 	seqnos       writeset.Range
 	node         string
 	rowsOf       int64
-	chosen       []*writeset.Transaction // by rowsOf
+	chosen       sides.Latest // by rowsOf
 	asJSON       bool
 }
 
 func newWritesCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
 	var f config.Flags
-	o := writesOptions{zone: zoneFlag{time.Local}}
+	o := writesOptions{zone: zoneFlag{time.Local}, chosen: sides.Latest{Limit: sides.Limit()}}
 	c := &cobra.Command{
 		Use:     "writes [flags] CLUSTER | FILE...",
 		Short:   "Show who wrote what, from the gcache",
@@ -51,7 +55,7 @@ func newWritesCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 	c.Flags().StringVar(&o.node, "node", "", "the `name` of the node to read")
 	c.Flags().Int64Var(&o.rowsOf, "rows-of", 0, "print SQL that loads the rows of this `seqno` into a schema of their own")
 	jsonFlags(c, &o.asJSON)
-	for _, other := range []string{"since", "until", "from-seqno", "to-seqno", "json"} {
+	for _, other := range []string{"since", "until", "from-seqno", "json"} {
 		c.MarkFlagsMutuallyExclusive("rows-of", other)
 	}
 	privacyFlag(c.Flags(), &f)
@@ -67,6 +71,9 @@ func runWrites(
 	}
 	if o.rowsOf < 0 {
 		return usage("--rows-of %d: give a seqno, as writes lists them", o.rowsOf)
+	}
+	if o.seqnos.Last != 0 && o.seqnos.Last < o.rowsOf {
+		return usage("--to-seqno %d: it is below --rows-of", o.seqnos.Last)
 	}
 	var sum *writeset.Summary
 	if namesFiles(res.env, &f) {
@@ -92,13 +99,21 @@ func printRows(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f *config.Flags, o *writesOptions,
 	sum *writeset.Summary,
 ) error {
+	chosen, dropped := o.chosen.Result()
 	switch {
-	case len(o.chosen) == 0:
+	case dropped != nil:
+		return usage("these transactions have %s, and the limit is %s; take them in parts: --rows-of %d --to-seqno %d, "+
+			"and --rows-of %d --to-seqno %d", humanize.Bytes(o.chosen.Size), humanize.Bytes(o.chosen.Limit),
+			o.rowsOf, dropped.Seqno, dropped.Seqno+1, o.seqnos.Last)
+	case len(chosen) == 0:
 		return usage("--rows-of %d: no transaction with rows has that seqno; these were read: %s", o.rowsOf, sum.Has)
-	case o.chosen[0].Undecoded != "":
-		std.warn("some of its rows are missing: " + o.chosen[0].Undecoded)
+	case o.seqnos.Last > 0 && len(sum.Lacks) > 0:
+		std.warn("the write-sets " + sum.Lacks.String() + " could not be read, so their rows are missing")
 	}
-	saved := &salvage.Saved{Lost: &sides.Side{Transactions: o.chosen}, Kept: &sides.Side{}}
+	if t := lists.Find(chosen, func(t *writeset.Transaction) bool { return t.Undecoded != "" }); t != nil {
+		std.warn(fmt.Sprintf("some rows of seqno %d are missing: %s", t.Seqno, t.Undecoded))
+	}
+	saved := &salvage.Saved{Lost: &sides.Side{Transactions: chosen}, Kept: &sides.Side{}}
 	if namesFiles(res.env, f) {
 		f.Args = nil
 	}
@@ -123,10 +138,10 @@ func printRows(
 func (o *writesOptions) filter(end time.Time) (f sides.Filter, err error) {
 	f.Seqnos = o.seqnos
 	if o.rowsOf > 0 {
-		f.Seqnos = writeset.Range{First: o.rowsOf, Last: o.rowsOf}
+		f.Seqnos = writeset.Range{First: o.rowsOf, Last: max(o.rowsOf, o.seqnos.Last)}
 		f.Each = func(t *writeset.Transaction) {
-			if len(t.Changes) > 0 || t.Undecoded != "" {
-				o.chosen = append(o.chosen, t)
+			if hasRows := len(t.Changes) > 0 || t.Undecoded != ""; hasRows || o.seqnos.Last > o.rowsOf {
+				o.chosen.Add(t)
 			}
 		}
 	}

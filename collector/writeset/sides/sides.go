@@ -3,6 +3,7 @@ package sides
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
@@ -25,25 +27,20 @@ type Side struct {
 	Unread       string                  `json:"unread,omitempty"` // why nothing could be read
 	Notes        []string                `json:"notes,omitempty"`
 	Transactions []*writeset.Transaction `json:"-"` // in order
+	// Oversize is about the size of all its transactions if that is past the Limit, and else 0. A file does not have it.
+	Oversize int64 `json:"-"`
 
-	source *Source
-	ids    map[int64]uint64
-	issued map[writeset.Issue]bool // its schema changes, also from before the fork
-	// unkept are the transactions that did not fit in memory, without their content.
-	unkept   []*writeset.Transaction
-	fork     int64 // 0 if unknown
+	source   *Source
+	own      Latest
+	has      writeset.Ranges         // the seqnos that were read, from just before the fork on
+	ids      map[int64]uint64        // of those of them that have one
+	issued   map[writeset.Issue]bool // its schema changes, also from before the fork
+	fork     int64                   // 0 if unknown
 	lastRead int64
 	lacks    int64 // see writeset.Reader
-	bytes    int
 	// founded: it began a history of its own, on data that no write-set shows. That may have been a backup.
 	founded bool
 }
-
-// mostBytes bounds the memory for one side. What does not fit becomes a gap.
-const mostBytes = 512 << 20
-
-// overhead is the memory that a transaction takes besides its data.
-const overhead = 300
 
 // Compare reads all sources at once. fork is the first seqno at which they differ, or 0 to find that out.
 func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
@@ -52,16 +49,19 @@ func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
 	all := make([]*Side, len(sources))
 	var reading safe.Group
 	for i, source := range sources {
-		all[i] = &Side{Node: source.Name, source: source, fork: fork}
+		all[i] = &Side{Node: source.Name, source: source, fork: fork, own: Latest{Limit: Limit()}}
 		all[i].ids, all[i].issued = map[int64]uint64{}, map[writeset.Issue]bool{}
 		source.parted = at
 		reading.Go(func() { all[i].read(ctx) })
 	}
 	reading.Wait()
 	for i, s := range all {
-		reading.Go(func() { s.keepOwn(ctx, slices.Concat(all[:i], all[i+1:])) })
+		reading.Go(func() { s.keepOwn(slices.Concat(all[:i], all[i+1:])) })
 	}
 	reading.Wait()
+	for _, s := range all {
+		s.own, s.ids = Latest{}, nil // a plan needs the memory
+	}
 	return all
 }
 
@@ -91,10 +91,13 @@ func (s *Side) read(ctx context.Context) {
 			s.issued[t.Issue] = true
 		}
 		if t.Ordinal == 0 && t.Seqno >= s.fork-1 {
-			s.ids[t.Seqno] = t.ID
+			s.has.Add(t.Seqno)
+			if t.ID != 0 {
+				s.ids[t.Seqno] = t.ID
+			}
 		}
 		if t.Writes() && mayFollow(t, s.fork-1, r.Has.Span().Last) {
-			s.keep(t)
+			s.own.Add(t)
 		}
 	}
 	notes, err := s.readSource(ctx, r)
@@ -122,17 +125,6 @@ func mayFollow(t *writeset.Transaction, fork, last int64) bool {
 	return t.Seqno >= fork || (t.Ordinal > 0 && t.Seqno >= last)
 }
 
-func (s *Side) keep(t *writeset.Transaction) {
-	if s.bytes > mostBytes {
-		s.unkept = append(s.unkept, &writeset.Transaction{
-			Seqno: t.Seqno, Ordinal: t.Ordinal, ID: t.ID, Local: t.Local, Issue: t.Issue,
-		})
-		return
-	}
-	s.bytes += t.Bytes + overhead
-	s.Transactions = append(s.Transactions, t.Keep())
-}
-
 // shares reports whether a transaction of another side is also this one's.
 func (s *Side) shares(t *writeset.Transaction) bool {
 	if t.Ordinal > 0 {
@@ -141,32 +133,8 @@ func (s *Side) shares(t *writeset.Transaction) bool {
 	return t.ID != 0 && s.ids[t.Seqno] == t.ID
 }
 
-// readUnkept reads the files again if shared transactions, which are gone by now, had taken the room of own ones.
-func (s *Side) readUnkept(ctx context.Context) {
-	s.bytes = 0
-	for _, t := range s.Transactions {
-		s.bytes += t.Bytes + overhead
-	}
-	if len(s.unkept) == 0 || s.bytes > mostBytes {
-		return
-	}
-	slices.SortFunc(s.unkept, writeset.Compare)
-	found := map[*writeset.Transaction]bool{}
-	_, _ = s.readSource(ctx, &writeset.Reader{Each: func(t *writeset.Transaction) { // what it misses stays a gap
-		i, wanted := slices.BinarySearchFunc(s.unkept, t, writeset.Compare)
-		if !wanted || s.bytes > mostBytes {
-			return
-		}
-		if t.Writes() {
-			s.keep(t)
-			found[s.unkept[i]] = true
-		}
-	}})
-	s.unkept = slices.DeleteFunc(s.unkept, func(t *writeset.Transaction) bool { return found[t] })
-}
-
 // keepOwn drops what all others have too, and finds the gaps.
-func (s *Side) keepOwn(ctx context.Context, others []*Side) {
+func (s *Side) keepOwn(others []*Side) {
 	fork := int64(math.MaxInt64)
 	for _, other := range others {
 		fork = min(fork, s.forkFrom(other))
@@ -175,26 +143,34 @@ func (s *Side) keepOwn(ctx context.Context, others []*Side) {
 		lacks := func(other *Side) bool { return !other.shares(t) }
 		return !mayFollow(t, fork, s.lastRead) || !slices.ContainsFunc(others, lacks)
 	}
-	s.Transactions, s.unkept = slices.DeleteFunc(s.Transactions, shared), slices.DeleteFunc(s.unkept, shared)
-	s.readUnkept(ctx)
-	slices.SortStableFunc(s.Transactions, writeset.Compare)
-	s.findGaps(fork)
+	latest, dropped := s.own.Result()
+	s.Transactions = slices.DeleteFunc(latest, shared)
+	since := writeset.Range{First: fork, Last: max(s.source.Last, s.lastRead, s.lacks)}
+	s.findGaps(since)
+	if dropped == nil {
+		return
+	}
+	dropped.Local = dropped.Ordinal > 0 // one that was dropped before it may be
+	if mayFollow(dropped, fork, s.lastRead) {
+		s.noteExcess(since, max(dropped.Seqno, fork))
+	}
 }
 
-func (s *Side) findGaps(fork int64) {
-	unkept := map[int64]bool{}
-	for _, t := range s.unkept {
-		unkept[max(t.Seqno, fork)] = true
-	}
-	var has writeset.Ranges
-	for _, seqno := range slices.Sorted(maps.Keys(s.ids)) {
-		if !unkept[seqno] {
-			has.Add(seqno)
-		}
-	}
-	since := writeset.Range{First: fork, Last: max(s.source.Last, s.lastRead, s.lacks)}
+// noteExcess makes a gap of the side's seqnos up to one, which did not fit.
+func (s *Side) noteExcess(since writeset.Range, dropped int64) {
+	s.has, since.Last = s.has.Above(dropped), max(since.Last, dropped)
+	s.findGaps(since)
+	// The size of all may include what came before the fork.
+	share := float64(since.Last-since.First+1) / float64(max(since.Last-dropped, 1))
+	s.Oversize = min(s.own.Size, int64(share*float64(s.own.Limit)))
+	s.Notes = append(s.Notes, fmt.Sprintf("%s has more writes than the limit of %s, so those up to seqno %d are left "+
+		"out. To go on, give copies of both sides' files to salvage, with --lost and --kept.",
+		s.Node, humanize.Bytes(s.own.Limit), dropped))
+}
+
+func (s *Side) findGaps(since writeset.Range) {
 	// Binary logs have no views.
-	s.Gaps = slices.DeleteFunc(has.Lacking(since), func(gap writeset.Range) bool {
+	s.Gaps = slices.DeleteFunc(s.has.Lacking(since), func(gap writeset.Range) bool {
 		return gap.First > 0 && s.source.Log.Views(gap.First, gap.Last) == gap.Last-gap.First+1
 	})
 }

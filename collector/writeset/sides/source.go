@@ -182,21 +182,17 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 }
 
 // ReadPages returns the write-sets that did not fit in the ring. A server deletes their files when it stops.
-func (s *Source) ReadPages(ctx context.Context) (paged []*writeset.Transaction, err error) {
-	bytes := 0
-	r := &writeset.Reader{Each: func(t *writeset.Transaction) {
-		if bytes <= mostBytes {
-			bytes += t.Bytes + overhead
-			paged = append(paged, t.Keep())
-		}
-	}}
+func (s *Source) ReadPages(ctx context.Context) ([]*writeset.Transaction, error) {
+	paged := &Latest{Limit: Limit()}
+	r := &writeset.Reader{Each: paged.Add}
 	files, err := s.caches(ctx)
 	for _, file := range files {
 		if isPage(file) {
 			err = cmp.Or(err, s.readFile(ctx, r, file))
 		}
 	}
-	return paged, err
+	latest, _ := paged.Result() // the others become a gap
+	return latest, err
 }
 
 func (s *Source) checkConnection(err error) {
@@ -234,7 +230,7 @@ func (s *Source) readFile(ctx context.Context, r *writeset.Reader, name string) 
 type Filter struct {
 	From, To time.Time
 	Seqnos   writeset.Range
-	// Each, if set, gets a kept copy of each transaction that is chosen, in no order.
+	// Each, if set, gets each transaction that is chosen, in no order. That is valid until Each returns.
 	Each func(*writeset.Transaction)
 }
 
@@ -254,7 +250,7 @@ func (s *Source) Summarise(ctx context.Context, f Filter) (*writeset.Summary, er
 		} else if t.Seqno >= f.Seqnos.First && !f.isLate(t) {
 			sum.Add(t)
 			if f.Each != nil && t.Writes() {
-				f.Each(t.Keep())
+				f.Each(t)
 			}
 		}
 	}}

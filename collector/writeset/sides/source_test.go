@@ -1,8 +1,11 @@
 package sides
 
 import (
-	"context"
+	"cmp"
+	"math"
+	"math/rand/v2"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"testing"
 
@@ -13,43 +16,42 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// mebibytes returns a source whose write-sets are large, and the number of times that it was read.
-func mebibytes(shared, own int64, branch uint64) (*Source, *int) {
+// mebibytes returns a source whose write-sets are large, and come in no order.
+func mebibytes(shared, own int64, branch uint64) *Source {
 	s, _ := Copies()
-	for seqno := range shared + own {
-		t := &writeset.Transaction{Seqno: seqno + 1, ID: 1, Bytes: 1 << 20, Statements: []string{"x"}}
-		if seqno >= shared {
+	for _, i := range rand.New(rand.NewPCG(1, branch)).Perm(int(shared + own)) {
+		t := &writeset.Transaction{Seqno: int64(i) + 1, ID: 1, Bytes: 1<<20 - overhead, Statements: []string{"x"}}
+		if t.Seqno > shared {
 			t.ID = branch
 		}
 		s.Paged = append(s.Paged, t)
 	}
-	reads := 0
-	s.caches = func(context.Context) ([]string, error) {
-		reads++
-		return nil, nil
-	}
-	return s, &reads
+	return s
 }
 
 func TestOnlyASidesOwnWritesUseUpItsMemory(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	for _, c := range []struct {
 		shared, own int64
-		kept, reads int
+		memory      int64
+		kept        int
 		gaps        writeset.Ranges
+		oversize    int64
 	}{
-		{shared: 10, own: 3, kept: 3, reads: 1},
-		{shared: 700, own: 3, kept: 3, reads: 2},
-		{shared: 500, own: 100, kept: 100, reads: 2},
-		{shared: 700, own: 600, kept: 512, reads: 2, gaps: writeset.Ranges{{First: 1213, Last: 1300}}},
+		{shared: 10, own: 3, kept: 3},
+		{shared: 700, own: 3, kept: 3},
+		{shared: 500, own: 100, kept: 100},
+		{shared: 700, own: 512, kept: 512},
+		{shared: 700, own: 600, kept: 512, gaps: writeset.Ranges{{First: 701, Last: 788}}, oversize: 600 << 20},
+		{shared: 700, own: 600, kept: 600, memory: MemoryPerByte * 600 << 20},
 	} {
-		lost, reads := mebibytes(c.shared, c.own, 2)
-		kept, _ := mebibytes(c.shared, 1, 3)
-		side := Compare(t.Context(), 0, lost, kept)[0]
-		if len(side.Transactions) != c.kept || !slices.Equal(side.Gaps, c.gaps) {
-			t.Errorf("%v: %s", c, side.Line())
+		debug.SetMemoryLimit(cmp.Or(c.memory, math.MaxInt64))
+		side := Compare(t.Context(), 0, mebibytes(c.shared, c.own, 2), mebibytes(c.shared, 1, 3))[0]
+		if len(side.Transactions) != c.kept || !slices.Equal(side.Gaps, c.gaps) || side.Oversize != c.oversize {
+			t.Errorf("want %+v, got an oversize of %d and %s", c, side.Oversize, side.Line())
 		}
-		if *reads != c.reads {
-			t.Errorf("%v: read %d times", c, *reads)
+		if !slices.IsSortedFunc(side.Transactions, writeset.Compare) || (side.Notes != nil) != (c.oversize > 0) {
+			t.Errorf("%+v: want the transactions in order, and a note only past the limit: %q", c, side.Notes)
 		}
 	}
 }
@@ -80,7 +82,7 @@ func TestAFilterHandsOverWhatItChooses(t *testing.T) {
 	var chosen []*writeset.Transaction
 	sum, err := source.Summarise(t.Context(), Filter{
 		Seqnos: writeset.Range{First: 16, Last: 16},
-		Each:   func(t *writeset.Transaction) { chosen = append(chosen, t) },
+		Each:   func(t *writeset.Transaction) { chosen = append(chosen, t.Keep()) },
 	})
 	if err != nil || len(chosen) != 1 {
 		t.Fatalf("%v, %v", chosen, err)

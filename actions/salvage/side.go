@@ -1,0 +1,252 @@
+package salvage
+
+import (
+	"iter"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/galeratop/galeratop/collector/writeset"
+)
+
+// side is the transactions of one side, and the rows that it has made and removed.
+type side struct {
+	entries []*entry
+	rows    []*row           // without those of sequences
+	unread  map[*entry]error // why some of its rows are missing
+	other   *side
+
+	made, removed idSet  // removed has only rows of before the split
+	madeKeys      []*row // by key
+	removedKeys   map[key]*row
+	spans         []*span
+	numbers       *keyNumbers
+
+	// Each row has its stretch of these.
+	offsets writeset.Image
+	keys    []key
+	matches []match
+	origins []origin // those that the matches name
+	spare   *mention // for row.mentions, which else makes garbage for each row
+}
+
+// key stands for a value of a unique key, on both sides. Values that a collation may take for equal are one key, as far
+// as case and padding go. Keys are numbered from 0, so that a list can do the work of a map.
+type key int32
+
+// keyNumbers gives out the keys.
+type keyNumbers struct {
+	byValue map[tableKey]map[string]key
+	index   []int32 // in Definition.Keys, by key
+}
+
+// tableKey is one of Definition.Keys.
+type tableKey struct {
+	table *Definition
+	index int32
+}
+
+func (n *keyNumbers) of(in tableKey, value string) key {
+	if n.byValue[in] == nil {
+		n.byValue[in] = map[string]key{}
+	}
+	k, known := n.byValue[in][value]
+	if !known {
+		k = key(length(n.index))
+		n.byValue[in][value], n.index = k, append(n.index, in.index)
+	}
+	return k
+}
+
+// finish forgets the values that parentKeys will not ask for.
+func (n *keyNumbers) finish(tables []*Definition) {
+	referred := map[tableKey]bool{}
+	for _, d := range tables {
+		for _, ref := range d.compound {
+			referred[ref.parent] = true
+		}
+	}
+	maps.DeleteFunc(n.byValue, func(in tableKey, _ map[string]key) bool { return !referred[in] })
+}
+
+// perKey returns a list with a zero value for each key.
+func perKey[T any](s *side) []T { return make([]T, len(s.numbers.index)) }
+
+// columnsOfKey takes one of the row's keys.
+func (r *row) columnsOfKey(k key) []int { return r.table.Keys[r.entry.side.numbers.index[k]] }
+
+// parentKeys returns the keys of several columns to which the change makes the row refer, if a side has used them.
+func (r *row) parentKeys() (keys []key) {
+	for _, ref := range r.table.compound {
+		value, complete := r.valueOf(r.After, ref.columns...)
+		k, used := r.entry.side.numbers.byValue[ref.parent][value]
+		if complete && used && slices.ContainsFunc(ref.columns, r.sets) {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
+
+// add takes the next row, and gives it its keys.
+func (s *side) add(r *row) {
+	r.entry.rows = append(r.entry.rows, r)
+	if !r.table.Sequence {
+		r.order, s.rows = len(s.rows), append(s.rows, r)
+	}
+	for _, in := range []*image{&r.Before, &r.After} {
+		if *in != none {
+			in.keys = s.addKeys(r, *in)
+		}
+	}
+	// Most updates leave the only key of their table as it is. The images then share it.
+	before, after := r.keysOf(r.Before), r.keysOf(r.After)
+	if len(before) > 0 && len(after) > 0 && before[len(before)-1] == after[0] {
+		s.keys = slices.Delete(s.keys, int(r.After.keys.from), int(r.After.keys.from)+1)
+		r.After.keys = stretch{r.After.keys.from - 1, r.After.keys.to - 1}
+	}
+}
+
+func (s *side) addKeys(r *row, in image) stretch {
+	from := length(s.keys)
+	for index := range length(r.table.Keys) {
+		if value, complete := r.valueOf(in, r.table.Keys[index]...); complete {
+			s.keys = append(s.keys, s.numbers.of(tableKey{r.table, index}, value))
+		}
+	}
+	return stretch{from, length(s.keys)}
+}
+
+// noteChanges finds what the side has made and removed. All keys must have been given out.
+func (s *side) noteChanges() {
+	s.madeKeys, s.removedKeys = perKey[*row](s), map[key]*row{}
+	for _, r := range s.rows {
+		s.noteKeys(r)
+		s.noteIDs(r)
+	}
+}
+
+func (s *side) noteKeys(r *row) {
+	for _, k := range r.keys() {
+		was, is := slices.Contains(r.keysOf(r.Before), k), slices.Contains(r.keysOf(r.After), k)
+		switch {
+		case was == is || s.madeKeys[k] != nil:
+		case is:
+			s.madeKeys[k] = r
+		default:
+			s.removedKeys[k] = r
+		}
+	}
+}
+
+// noteIDs does not take a row for new that is deleted and inserted again.
+func (s *side) noteIDs(r *row) {
+	for i, c := range r.table.Columns {
+		if !c.identifies() {
+			continue
+		}
+		if value, ok := r.valueOf(r.Before, i); ok && r.removes(i) && !s.knows(c, value) {
+			s.removed.add(c, value, r)
+		}
+		if value, ok := r.valueOf(r.After, i); ok && r.sets(i) && !s.knows(c, value) {
+			s.made.add(c, value, r)
+			s.widen(c, value)
+		}
+	}
+}
+
+func (s *side) hasRemoved() bool { return len(s.removedKeys)+len(s.removed.all) > 0 }
+
+// knows reports whether the side has made or removed an id.
+func (s *side) knows(c *Column, value string) bool {
+	return s.made.find(c, value) != nil || s.removed.find(c, value) != nil
+}
+
+// id is the value of a column that identifies a row.
+type id struct {
+	column *Column
+	value  string
+	row    *row  // that has made or removed it
+	next   *id   // in its set, with the same value in another column
+	number int32 // in its set, from 1
+	taken  bool  // the kept side has made it too
+}
+
+// idSet has the ids of all tables.
+type idSet struct {
+	all   []*id
+	first map[string]int32 // the number of the first id with each value
+}
+
+func (s *idSet) add(c *Column, value string, r *row) {
+	d := &id{column: c, value: value, row: r, number: length(s.all) + 1}
+	s.all = append(s.all, d)
+	if s.first == nil {
+		s.first = map[string]int32{}
+	}
+	for earlier := range s.withValue(value) {
+		if earlier.next == nil {
+			earlier.next = d
+			return
+		}
+	}
+	s.first[value] = d.number
+}
+
+// from yields an id and the later ones with its value. The number 0 stands for none.
+func (s *idSet) from(number int32) iter.Seq[*id] {
+	return func(yield func(*id) bool) {
+		if number == 0 {
+			return
+		}
+		for d := s.all[number-1]; d != nil; d = d.next {
+			if !yield(d) {
+				return
+			}
+		}
+	}
+}
+
+func (s *idSet) withValue(value string) iter.Seq[*id] { return s.from(s.first[value]) }
+
+// find returns nil if the column has no such id.
+func (s *idSet) find(c *Column, value string) *id {
+	for d := range s.withValue(value) {
+		if d.column == c {
+			return d
+		}
+	}
+	return nil
+}
+
+func idIn(ids []*id, c *Column) *id {
+	if i := slices.IndexFunc(ids, func(d *id) bool { return d.column == c }); i >= 0 {
+		return ids[i]
+	}
+	return nil
+}
+
+// span is the range of the numbers that a side has given out in one column.
+type span struct {
+	column      *Column
+	first, last int64
+}
+
+func (s *side) widen(c *Column, value string) {
+	n, err := strconv.ParseInt(value, 10, 64)
+	if err != nil {
+		return
+	}
+	if s.spanOf(c) == nil {
+		s.spans = append(s.spans, &span{c, math.MaxInt64, math.MinInt64})
+	}
+	given := s.spanOf(c)
+	given.first, given.last = min(given.first, n), max(given.last, n)
+}
+
+func (s *side) spanOf(c *Column) *span {
+	if i := slices.IndexFunc(s.spans, func(given *span) bool { return given.column == c }); i >= 0 {
+		return s.spans[i]
+	}
+	return nil
+}
