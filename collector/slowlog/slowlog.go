@@ -23,7 +23,7 @@ type Entry struct {
 	Took                    time.Duration
 	Examined, Sent, Changed int64
 	Schema                  string
-	Text                    []byte // valid until the next entry
+	Text                    string
 	Cut                     bool   // Text lacks its end
 	RateLimit               int64  // the server logs one in so many; 0 if it does not say
 	Container               string // that a prefix of its lines names, or ""
@@ -48,6 +48,7 @@ type parser struct {
 	zone *time.Location
 
 	entry   Entry
+	text    []byte    // of the entry so far
 	timed   bool      // the entry has its Query_time
 	stamped bool      // and its SET timestamp, after which all is the statement
 	clock   time.Time // of the last Time line, which older servers write once a second
@@ -183,7 +184,7 @@ func ends(text []byte, suffix string) bool {
 	return bytes.HasSuffix(bytes.TrimSpace(text), []byte(suffix))
 }
 
-func (p *parser) ended() bool { return ends(p.entry.Text, ";") }
+func (p *parser) ended() bool { return ends(p.text, ";") }
 
 func (p *parser) isHeader(line []byte) bool {
 	if begins(line, "# Time: ") || begins(line, "# User@Host: ") {
@@ -202,7 +203,7 @@ func (p *parser) endsEntry(line []byte) bool {
 }
 
 func (p *parser) take(line []byte) {
-	inText := p.stamped || len(p.entry.Text) > 0
+	inText := p.stamped || len(p.text) > 0
 	switch {
 	case p.isHeader(line):
 		if inText {
@@ -232,10 +233,10 @@ func (p *parser) take(line []byte) {
 func (p *parser) addText(line []byte) {
 	p.open = openAfter(p.open, line)
 	e := &p.entry
-	room := max(textLimit-len(e.Text), 0)
+	room := max(textLimit-len(p.text), 0)
 	e.Cut = e.Cut || len(line) > room
 	if room > 0 {
-		e.Text = append(append(e.Text, line[:min(len(line), room)]...), '\n')
+		p.text = append(append(p.text, line[:min(len(line), room)]...), '\n')
 	}
 }
 
@@ -337,7 +338,7 @@ func secondBefore(end time.Time, took time.Duration) time.Time {
 }
 
 func (p *parser) flush() {
-	e, buffer := &p.entry, p.entry.Text[:0]
+	e := &p.entry
 	// MySQL's Time line is the end in every version, so it comes first.
 	switch {
 	case p.exact:
@@ -350,10 +351,10 @@ func (p *parser) flush() {
 	if len(e.Schema) > schemaLimit {
 		e.Schema = strings.Clone(e.Schema[:schemaLimit])
 	}
-	e.Text = bytes.TrimRight(bytes.TrimSpace(e.Text), ";")
-	if p.timed && len(e.Text) > 0 {
+	e.Text = string(bytes.TrimRight(bytes.TrimSpace(p.text), ";"))
+	if p.timed && e.Text != "" {
 		p.each(e)
 	}
-	*e = Entry{Schema: e.Schema, Text: buffer, Container: e.Container} // "use" is written only when it changes
-	p.timed, p.stamped, p.exact, p.open = false, false, false, ""
+	*e = Entry{Schema: e.Schema, Container: e.Container} // "use" is written only when it changes
+	p.text, p.timed, p.stamped, p.exact, p.open = p.text[:0], false, false, false, ""
 }

@@ -86,7 +86,7 @@ func entryOf(second int, text string) string {
 func texts(t *testing.T, log string) (all []string) {
 	t.Helper()
 	if err := Read(strings.NewReader(log), time.UTC, "", func(e *Entry) {
-		all = append(all, e.Container+string(e.Text))
+		all = append(all, e.Container+e.Text)
 	}); err != nil {
 		t.Error(err)
 	}
@@ -171,7 +171,7 @@ func FuzzRead(f *testing.F) {
 	f.Add(sample)
 	f.Fuzz(func(t *testing.T, text string) {
 		_ = Read(strings.NewReader(text), time.UTC, "", func(e *Entry) {
-			if e.Took < 0 || len(e.Text) == 0 {
+			if e.Took < 0 || e.Text == "" {
 				t.Errorf("%+v", e)
 			}
 		})
@@ -205,7 +205,7 @@ func TestABareLogIsNotUnwrappedBecauseOfItsBanner(t *testing.T) {
 	const statement = "select a\nb | c"
 	log := "mariadbd, Version: 10.11.19-MariaDB. started with:\n# Query_time: 1\n" + statement + ";\n"
 	var got string
-	err := Read(strings.NewReader(log), time.UTC, "", func(e *Entry) { got = string(e.Text) })
+	err := Read(strings.NewReader(log), time.UTC, "", func(e *Entry) { got = e.Text })
 	if err != nil || got != statement {
 		t.Errorf("%q, %v", got, err)
 	}

@@ -29,8 +29,9 @@ func (p *parser) readRow(line []byte) {
 	}
 	p.entry = Entry{
 		Took: QueryTime(row[3]), Sent: number(row[4]), Examined: number(row[5]), Changed: number(row[8]),
-		Schema: row[6], Text: []byte(csvEscapes.Replace(row[7])), Container: p.entry.Container,
+		Schema: row[6], Container: p.entry.Container,
 	}
+	p.text = append(p.text[:0], csvEscapes.Replace(row[7])...)
 	p.entry.Start, _ = time.ParseInLocation(time.DateTime, row[1], p.zone) // zero is unknown
 	p.timed, p.known, p.stamped = true, true, true
 	p.flush()

@@ -218,7 +218,7 @@ func (l *slowLogs) readTable(ctx context.Context, t *config.Target, n *model.Nod
 		l.count(n.Name, &slowlog.Entry{
 			Start: time.Unix(0, 0).Add(r.Duration(0, time.Second)), Took: slowlog.QueryTime(r.Raw(1)),
 			Examined: r.Num(2).V, Sent: r.Num(3).V, Changed: r.Num(4).V, Schema: r.Text(5, 200),
-			Text: []byte(r.Raw(6)), Cut: len(r.Raw(6)) >= textLimit,
+			Text: strings.Clone(r.Raw(6)), Cut: len(r.Raw(6)) >= textLimit,
 		})
 	}
 	read := func(ctx context.Context, s *db.Session) error {
@@ -291,17 +291,26 @@ func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowl
 		return err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	entries := func(yield func(slowlog.Entry) bool) {
+	// Handing over takes as long as dozens of entries do. A batch is bounded by bytes too: one can have a megabyte.
+	const mostEntries, mostBytes = 1024, 256 << 10
+	batches := func(yield func([]slowlog.Entry) bool) {
 		in, wanted := l.progress.reading(ctx, s.Name, file), true
+		batch, size := make([]slowlog.Entry, 0, mostEntries), 0
 		err = slowlog.Read(in, l.options.zone.Location, l.server.version, func(e *slowlog.Entry) {
-			own := *e
-			own.Text = bytes.Clone(e.Text)
-			wanted = wanted && yield(own)
+			batch, size = append(batch, *e), size+len(e.Text)
+			if len(batch) == mostEntries || size >= mostBytes {
+				wanted = wanted && yield(batch)
+				batch, size = make([]slowlog.Entry, 0, len(batch)), 0
+			}
 		})
+		if wanted {
+			yield(batch)
+		}
 	}
-	var e slowlog.Entry
-	for e = range safe.Ahead(entries, 64) { // no more, since a statement can have a megabyte
-		each(&e)
+	for batch := range safe.Ahead(batches, 1) {
+		for i := range batch {
+			each(&batch[i])
+		}
 	}
 	return err
 }

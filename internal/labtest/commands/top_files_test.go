@@ -79,7 +79,7 @@ func TestALateStatementIsFoundAmongMoreThanFitInMemory(t *testing.T) {
 	const many = 30_000
 	var sum top.Entries
 	for i := range many {
-		sum.Add("db1", &slowlog.Entry{Took: time.Millisecond, Text: fmt.Appendf(nil, "SELECT a%d FROM t", i)})
+		sum.Add("db1", &slowlog.Entry{Took: time.Millisecond, Text: fmt.Sprintf("SELECT a%d FROM t", i)})
 	}
 	sum.Add("db1", &slowlog.Entry{Took: time.Minute, Text: []byte("COMMIT")})
 	r := sum.Ranking()

@@ -49,7 +49,7 @@ type tally struct {
 
 // Add counts an entry of a node's log.
 func (l *Entries) Add(node string, e *slowlog.Entry) {
-	text := string(e.Text)
+	text := e.Text
 	if e.Cut {
 		text += "…"
 	}
