@@ -23,6 +23,8 @@ type Redactor struct {
 	issued         map[string]bool   // pseudonyms, which must not be replaced again
 	nodeNames      map[string]bool   // node names and addresses, which are kept
 	texts          map[string]string // cache of redacted sentences without marks
+	replaced       map[string]string // cache of replaceNames
+	replacedWith   int               // the number of names that were known for it
 	sentences      sentences
 	samples        map[*model.Sample]*model.Sample
 	// Two-generation cache of masked statements: entries unused for a whole generation are evicted.
@@ -37,6 +39,7 @@ func NewRedactor() *Redactor {
 	return &Redactor{
 		users: make(map[string]string), hosts: make(map[string]string), issued: make(map[string]bool),
 		nodeNames: make(map[string]bool), texts: make(map[string]string), young: make(map[string]string),
+		replaced: make(map[string]string),
 	}
 }
 
@@ -99,9 +102,11 @@ func (r *Redactor) Learn(s *model.Snapshot) {
 		clear(r.hosts)
 		r.samples, r.multiWordUsers = nil, nil
 		clear(r.texts)
+		clear(r.replaced)
 	}
 	if len(r.texts) > maxNames || len(r.users) > maxNames || len(r.hosts) > maxNames {
 		clear(r.texts)
+		clear(r.replaced)
 		clear(r.users)
 		clear(r.hosts)
 		clear(r.issued)

@@ -113,9 +113,22 @@ func (r *Redactor) maskStatements(text string) string {
 
 const separators = " @,;()'\"`="
 
+// textsKept bounds the cache of replaceNames.
+const textsKept = 2048
+
 // replaceNames replaces known accounts and hosts. Node names are kept, since most sentences are about nodes.
 func (r *Redactor) replaceNames(text string) string {
-	return replaceWords(r.replaceLongNames(text), r.replaceWord)
+	// Each snapshot repeats most texts of the last. Until Learn forgets all names, their number only grows.
+	if names := len(r.users) + len(r.hosts) + len(r.nodeNames); names != r.replacedWith || len(r.replaced) > textsKept {
+		r.replacedWith = names
+		clear(r.replaced)
+	}
+	out, known := r.replaced[text]
+	if !known {
+		out = replaceWords(r.replaceLongNames(text), r.replaceWord)
+		r.replaced[text] = out
+	}
+	return out
 }
 
 // replaceLongNames replaces the known accounts whose names are more than a word.

@@ -26,3 +26,15 @@ func TestAValueRedactorMasksValuesAndKeepsNames(t *testing.T) {
 		}
 	}
 }
+
+func TestANameIsReplacedInAMessageThatWasSeenBeforeTheName(t *testing.T) {
+	const message = "too many connections of shop_app from 10.4.0.7"
+	r := NewRedactor()
+	r.Error(message)
+	for name, learn := range map[string]func(string) string{"shop_app": r.User, "10.4.0.7": r.Host} {
+		pseudonym := learn(name)
+		if got := r.Error(message); strings.Contains(got, name) || !strings.Contains(got, pseudonym) {
+			t.Errorf("got %q, want %s in place of %s", got, pseudonym, name)
+		}
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/collector/timeline"
+	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
 )
@@ -125,12 +126,10 @@ func (b *bundle) record(ctx context.Context, path string) error {
 		return err
 	}
 	number := uint64(0)
-	for s := range b.Past {
+	// Reading and masking take about as long as writing does, so they get a core of their own.
+	for s := range safe.Ahead(b.shownPast, 4) {
 		if ctx.Err() != nil {
 			break
-		}
-		if b.redactor != nil {
-			s = b.masked(s)
 		}
 		b.cover(s)
 		// Event numbers start over whenever the recorder restarts.
@@ -155,6 +154,18 @@ func (b *bundle) record(ctx context.Context, path string) error {
 		return ErrEmpty
 	}
 	return nil
+}
+
+// shownPast yields the snapshots as the bundle has them.
+func (b *bundle) shownPast(yield func(*model.Snapshot) bool) {
+	for s := range b.Past {
+		if b.redactor != nil {
+			s = b.masked(s)
+		}
+		if !yield(s) {
+			return
+		}
+	}
 }
 
 // cover widens the period to the next snapshot, and notes where the recording begins and where its clock goes back.

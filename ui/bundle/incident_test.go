@@ -99,3 +99,15 @@ func TestAnIncidentAcrossAStepOfTheClockHasNoLength(t *testing.T) {
 		t.Errorf("it covers %v to %v", b.From, b.To)
 	}
 }
+
+func TestAfterAStepBackTheSummaryBeginsAtTheEarliestSnapshot(t *testing.T) {
+	b := &bundle{unreadLogs: []string{"db3"}}
+	for _, at := range []time.Time{minute(30), minute(31), minute(5), minute(6)} {
+		s := &model.Snapshot{At: at, Nodes: modeltest.Healthy(0)}
+		b.cover(s)
+		b.last = s
+	}
+	if got, want := b.summary(), b.clock(minute(5)); !strings.Contains(got, want) || !b.To.Equal(minute(31)) {
+		t.Errorf("got %q until %v, want from %s until %v", got, b.To, want, minute(31))
+	}
+}

@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/bundle"
 	"github.com/galeratop/galeratop/ui/config"
@@ -77,8 +76,8 @@ func runBundle(
 	s := bundle.Source{Cluster: t.Cluster, Hosts: &hosts, Audit: &actions.Audit{Path: audit, ReadOnly: true}, Plain: o.plain}
 	var end func()
 	var skipped []error
+	defer collectRarely()()
 	if o.recording != "" {
-		defer collectRarely()()
 		end, err = bundleFromRecording(&o, &s, func(err error) {
 			skipped = append(skipped, fmt.Errorf("%s: %w", o.recording, err))
 		})
@@ -124,7 +123,7 @@ func bundleFromRecording(o *bundleOptions, s *bundle.Source, skipped func(error)
 	if r.Damage != nil {
 		skipped(r.Damage)
 	}
-	s.Past = safe.Ahead(r.Between(s.Since, to, skipped), 4)
+	s.Past = r.Between(s.Since, to, skipped)
 	return r.Close, nil
 }
 
