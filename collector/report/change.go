@@ -54,9 +54,8 @@ func (r *Report) Compare(with *Report) {
 // compareFindings records which findings are new, worse and gone.
 func (r *Report) compareFindings(with *Report) {
 	before := map[string]model.Level{}
-	old := slices.Concat(with.Findings, with.Checked.Findings)
-	for i := range old {
-		before[Key(&old[i])] = old[i].OwnLevel()
+	for f := range with.eachFinding {
+		before[Key(f)] = f.OwnLevel()
 	}
 	c := r.Since
 	now := map[string]bool{}
@@ -71,9 +70,20 @@ func (r *Report) compareFindings(with *Report) {
 			c.Worse = append(c.Worse, key)
 		}
 	}
-	for i := range old {
-		if !now[Key(&old[i])] && r.rechecked(&old[i], with) {
-			c.Gone = append(c.Gone, old[i])
+	rechecked := r.recheckTest(with)
+	for f := range with.eachFinding {
+		if !now[Key(f)] && rechecked(f) {
+			c.Gone = append(c.Gone, *f)
+		}
+	}
+}
+
+func (r *Report) eachFinding(yield func(*model.Finding) bool) {
+	for _, list := range [][]model.Finding{r.Findings, r.Checked.Findings} {
+		for i := range list {
+			if !yield(&list[i]) {
+				return
+			}
 		}
 	}
 }
@@ -84,33 +94,37 @@ func schemaOf(name string) string {
 	return schema
 }
 
-// rechecked reports whether this report covers an earlier finding. It may have read fewer schemas, or been cancelled.
-func (r *Report) rechecked(f *model.Finding, earlier *Report) bool {
-	if f.Rule == ChangeKinds[0].ID {
-		common, _ := commonSchemas(earlier.Checked.Sizes, r.Checked.Sizes)
-		return r.At.Sub(earlier.At) >= minForecastSpan && len(common) == len(earlier.Checked.Sizes) &&
-			slices.ContainsFunc(r.Checked.Free, func(free Free) bool { return free.Node == f.About })
+// recheckTest returns a function that reports whether this report covers an earlier finding. It may have read fewer
+// schemas, or been cancelled.
+func (r *Report) recheckTest(earlier *Report) func(*model.Finding) bool {
+	schemas, ofSchemas := schemasIn(r.Checked.Sizes), check.IDs(schema.Checks)
+	common, _ := commonSchemas(earlier.Checked.Sizes, r.Checked.Sizes)
+	forecasts := r.At.Sub(earlier.At) >= minForecastSpan && len(common) == len(earlier.Checked.Sizes)
+	return func(f *model.Finding) bool {
+		switch {
+		case f.Rule == ChangeKinds[0].ID:
+			return forecasts && slices.ContainsFunc(r.Checked.Free, func(free Free) bool { return free.Node == f.About })
+		case f.Rule == schema.Cascades && earlier.Edition < r.Edition:
+			return false
+		case !slices.Contains(ofSchemas, f.Rule):
+			return NameOf(f.Rule) == "" || r.ran(f.Rule)
+		}
+		return r.ran(f.Rule) && schemas[schemaOf(f.About)]
 	}
-	if f.Rule == schema.Cascades && earlier.Edition < r.Edition {
-		return false
+}
+
+func schemasIn(sizes []Size) map[string]bool {
+	out := map[string]bool{}
+	for _, s := range sizes {
+		out[schemaOf(s.Table)] = true
 	}
-	if !slices.Contains(check.IDs(schema.Checks), f.Rule) {
-		return NameOf(f.Rule) == "" || r.ran(f.Rule)
-	}
-	return r.ran(f.Rule) && slices.ContainsFunc(r.Checked.Sizes, func(s Size) bool { return schemaOf(s.Table) == schemaOf(f.About) })
+	return out
 }
 
 // commonSchemas keeps the tables of schemas that both reports read, so that a skipped schema is not mistaken for
 // growth.
 func commonSchemas(before, now []Size) (was, is []Size) {
-	in := func(sizes []Size) map[string]bool {
-		out := map[string]bool{}
-		for _, s := range sizes {
-			out[schemaOf(s.Table)] = true
-		}
-		return out
-	}
-	first, second := in(before), in(now)
+	first, second := schemasIn(before), schemasIn(now)
 	other := func(s Size) bool { return !first[schemaOf(s.Table)] || !second[schemaOf(s.Table)] }
 	return slices.DeleteFunc(slices.Clone(before), other), slices.DeleteFunc(slices.Clone(now), other)
 }

@@ -165,6 +165,9 @@ func (r *Report) Largest(n int) []Size {
 	return sizes[:min(n, len(sizes))]
 }
 
+// mostFindings bounds an earlier report, whose findings may each be copied and written again.
+const mostFindings = 150_000
+
 // Read reads an earlier report.
 func Read(in io.Reader) (*Report, error) {
 	var r Report
@@ -173,6 +176,9 @@ func Read(in io.Reader) (*Report, error) {
 	}
 	if r.V < 1 || r.V > Version {
 		return nil, fmt.Errorf("its format version is %d, but this galeratop reads version %d", r.V, Version)
+	}
+	if count := len(r.Findings) + len(r.Checked.Findings); count > mostFindings {
+		return nil, fmt.Errorf("it has %d findings, and the limit is %d", count, mostFindings)
 	}
 	return &r, nil
 }
