@@ -84,9 +84,30 @@ func newSalvageCommand(std *streams, res *resolver, sessions sessionBuilder) *co
 
 func runSalvage(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *salvageOptions,
-) error {
+) (err error) {
 	if o.dismiss {
 		return dismissLosses(ctx, std, res, sessions, f)
+	}
+	var named []string
+	for o.lost == nil && len(f.Args) > 0 &&
+		namesFiles(res.env, &config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
+		named, f.Args = append(named, f.Args[0]), f.Args[1:]
+	}
+	store := sessions.state().partings
+	_ = store.Err() // it reads the record; without that, the files of this machine are still found
+	var t *config.Target
+	var s *model.Snapshot
+	if namesServers(&f) {
+		if t, err = res.target(ctx, f); err != nil {
+			return err
+		}
+		if s, err = trackLosses(ctx, std, sessions, t); err != nil {
+			return err
+		}
+	}
+	wantsFiles := named != nil || o.lost != nil || cmp.Or(o.output, o.rules) != ""
+	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
+		return nil
 	}
 	// Go's own GOMEMLIMIT is how a person grants more memory.
 	memory := debug.SetMemoryLimit(-1)
@@ -95,13 +116,17 @@ func runSalvage(
 		memory = salvage.UsualMemory
 		debug.SetMemoryLimit(memory)
 	}
-	job := &salvageJob{memory: memory}
-	job.result.Dir = cmp.Or(o.output, time.Now().Format("salvage-20060102-150405"))
-	return job.supervise(ctx, func() error {
-		if err := job.read(ctx, std, res, sessions, f, o); err != nil || job.saved == nil {
-			return err
+	dir := cmp.Or(o.output, time.Now().Format("salvage-20060102-150405"))
+	job := &salvageJob{memory: memory, result: salvage.Result{Dir: dir, Private: res.private()}}
+	return job.supervise(ctx, func() (err error) {
+		if job.saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
+			return usage("%w", err)
 		}
-		job.result.Private = res.private()
+		if s != nil {
+			if job.dial, err = defineFrom(ctx, t, s, job.saved); err != nil {
+				return err
+			}
+		}
 		return job.run(ctx, std, o)
 	})
 }
@@ -146,40 +171,6 @@ func (j *salvageJob) lacksMemory(ample int64) error {
 }
 
 type dialer func(context.Context) (*db.Session, error)
-
-// read leaves saved nil without an error if nothing is left to do.
-func (j *salvageJob) read(
-	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *salvageOptions,
-) (err error) {
-	var named []string
-	for o.lost == nil && len(f.Args) > 0 &&
-		namesFiles(res.env, &config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
-		named, f.Args = append(named, f.Args[0]), f.Args[1:]
-	}
-	store := sessions.state().partings
-	_ = store.Err() // it reads the record; without that, the files of this machine are still found
-	var t *config.Target
-	var s *model.Snapshot
-	if namesServers(&f) {
-		if t, err = res.target(ctx, f); err != nil {
-			return err
-		}
-		if s, err = trackLosses(ctx, std, sessions, t); err != nil {
-			return err
-		}
-	}
-	wantsFiles := named != nil || o.lost != nil || cmp.Or(o.output, o.rules) != ""
-	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
-		return nil
-	}
-	if j.saved, err = lostWrites(ctx, std, sessions.state(), named, store.Losses(s), o); err != nil {
-		return usage("%w", err)
-	}
-	if s != nil {
-		j.dial, err = defineFrom(ctx, t, s, j.saved)
-	}
-	return err
-}
 
 func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) error {
 	const unwritten = "%w; name a new folder with --output"
@@ -226,11 +217,11 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 func (j *salvageJob) warnOfMissingRows(std *streams, o *salvageOptions) {
 	switch lost := j.saved.Lost; {
 	case lost.Oversize > 0:
-		first, last := max(lost.Gaps[0].First, 1), lost.Gaps[len(lost.Gaps)-1].Last
+		left := lost.Gaps[:1] // later ones are not in the files either
 		std.warn(fmt.Sprintf("the lost side has more writes than the limit of %s, so the seqnos %s are left out. Get "+
 			"their rows as a part of their own, with --host for the names of the columns:\n"+
-			"  galeratop writes --rows-of %d --to-seqno %d %s > more-rows.sql", humanize.Bytes(sides.Limit()), lost.Gaps,
-			first, last, model.Printable(quote.ShellLine(o.lost), 0)))
+			"  galeratop writes --rows-of %d --to-seqno %d %s > more-rows.sql", humanize.Bytes(sides.Limit()), left,
+			max(left[0].First, 1), left[0].Last, model.Printable(quote.ShellLine(o.lost), 0)))
 	case lost.Missing() != "":
 		std.warn("lost, on " + lost.Node + ": " + lost.Missing())
 	}

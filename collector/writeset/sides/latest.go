@@ -55,7 +55,12 @@ func (l *Latest) Add(t *writeset.Transaction) {
 // Result returns the transactions that fit, in order, and the latest that does not, or nil.
 func (l *Latest) Result() (kept []*writeset.Transaction, dropped *writeset.Transaction) {
 	l.trim()
-	return l.kept, l.dropped
+	if l.dropped == nil {
+		return l.kept, nil
+	}
+	// Those without a seqno of their own go with the one that they share, or the part that is left out would repeat them.
+	later := slices.IndexFunc(l.kept, func(t *writeset.Transaction) bool { return t.Seqno > l.dropped.Seqno })
+	return slices.Delete(l.kept, 0, max(later, 0)), l.dropped
 }
 
 func (l *Latest) trim() {

@@ -109,3 +109,13 @@ func TestTheDefaultLogsOfMySQLAreFoundOnAHost(t *testing.T) {
 		t.Errorf("%+v, %v", sum, err)
 	}
 }
+
+func TestAPartEndsBetweenTwoSeqnos(t *testing.T) {
+	l := Latest{Limit: 2 * overhead}
+	for _, next := range []writeset.Transaction{{Seqno: 6}, {Seqno: 5, Ordinal: 1, Local: true}, {Seqno: 5}} {
+		l.Add(&next)
+	}
+	if kept, dropped := l.Result(); len(kept) != 1 || kept[0].Seqno != 6 || dropped.Seqno != 5 {
+		t.Errorf("want 6 to be kept and 5 to be dropped, got %v and %v", kept, dropped)
+	}
+}
