@@ -65,11 +65,6 @@ func (p *Plan) findMoves() {
 	}
 }
 
-// renumbers reports whether any id may get a new value.
-func (p *Plan) renumbers() bool {
-	return slices.Contains(p.moves, true) || slices.ContainsFunc(p.pinned, func(c *Column) bool { return c != nil })
-}
-
 func (p *Plan) noteMention(r *row, m *mention) {
 	pin := func(d *id) {
 		if m.written(r) && p.rules.renumbers(d.column) && p.pinned[d.number] == nil {

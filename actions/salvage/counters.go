@@ -43,8 +43,9 @@ func (r *row) difference(i int) (text string, ok bool) {
 
 // smallDifference is for integers whose difference cannot overflow. Fractions take ten times as long.
 func smallDifference(texts [2]string) (by string, ok bool) {
-	before, errBefore := strconv.ParseInt(texts[0], 10, 63)
-	after, errAfter := strconv.ParseInt(texts[1], 10, 63)
+	const bits = 63 // one is left for the difference
+	before, errBefore := strconv.ParseInt(texts[0], 10, bits)
+	after, errAfter := strconv.ParseInt(texts[1], 10, bits)
 	return strconv.FormatInt(after-before, 10), errBefore == nil && errAfter == nil
 }
 

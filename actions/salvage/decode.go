@@ -43,7 +43,7 @@ func (d decoder) side(transactions []*writeset.Transaction, numbers *keyNumbers)
 
 // glance returns rows without keys, which are valid until the next call. It leaves out those that cannot be decoded.
 func (d decoder) glance(c *writeset.Change) []row {
-	d.scratch.side.offsets = d.scratch.side.offsets[:0]
+	d.scratch.side.offsets.Clear()
 	rows, _ := d.rows(d.scratch, c) // the plan holds back a transaction of which some are missing
 	return rows
 }
@@ -62,8 +62,10 @@ func (d decoder) rows(e *entry, c *writeset.Change) ([]row, error) {
 		if offsets == nil {
 			return none
 		}
-		e.side.offsets = append(e.side.offsets, offsets[:len(table.Columns)]...)
-		return image{end: length(e.side.offsets)}
+		for _, at := range offsets[:len(table.Columns)] {
+			e.side.offsets.Add(at)
+		}
+		return image{end: small(e.side.offsets.Len())}
 	}
 	for i, images := range decoded {
 		rows[i] = row{entry: e, change: c, table: table, Before: keep(images.Before), After: keep(images.After)}

@@ -31,7 +31,7 @@ func (c *catalog) each(ctx context.Context, sql string, row func(db.Row)) {
 // Define is ReadTables, and then TestGuesses if the sides are small enough for that.
 func (s *Saved) Define(ctx context.Context, session *db.Session) error {
 	err := s.ReadTables(ctx, session)
-	if err == nil && s.AmpleMemory() <= UsualMemory { // the caller has yet to save, and does not limit its heap
+	if err == nil && s.IsSmall() { // the caller has yet to save, and does not watch its heap
 		NewStudy(s).TestGuesses(ctx, session)
 	}
 	return err

@@ -34,16 +34,18 @@ type image struct {
 	keys stretch // in side.keys
 }
 
+// none stands for the image that a change does not have.
 var none image
 
 // stretch is a part of a list. It takes a third of the memory of a slice.
 type stretch struct{ from, to int32 }
 
-//nolint:gosec // A side with two billion of anything would not fit in memory.
-func length[T any](list []T) int32 { return int32(len(list)) }
+// small halves the memory of a number. A side with two billion of anything would not fit in any case.
+func small(n int) int32 { return int32(n) } //nolint:gosec // see above
 
 func (r *row) at(in image, column int) writeset.Value {
-	return r.change.Value(r.entry.side.offsets[in.end-length(r.table.Columns):], column)
+	first := int(in.end) - len(r.table.Columns)
+	return r.change.ValueAt(r.entry.side.offsets.At(first+column), column)
 }
 
 // columnsOf returns nothing for an image that the change does not have.

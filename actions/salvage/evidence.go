@@ -71,8 +71,16 @@ func (s *sightings) countsUp() bool {
 	return true
 }
 
-// collect gives each row its mentions of rows that the other side has removed, and if asked those of new rows too.
-func (e evidence) collect(own *side, withNew bool) {
+// wanted says of which rows mentions are kept: a side's new ones, and those that the other has removed.
+type wanted int
+
+const (
+	newAndRemoved wanted = iota
+	onlyRemoved
+)
+
+// collect counts all mentions of a side, and gives each row those of its own that are wanted.
+func (e evidence) collect(own *side, keep wanted) {
 	latest, origins := map[*Column]int64{}, map[origin]int32{}
 	var m mention // one for all, so that its lists are used again
 	for _, r := range own.rows {
@@ -86,19 +94,19 @@ func (e evidence) collect(own *side, withNew bool) {
 				counted.ids = m.ids[:known]
 				e.count(own, latest, r, counted)
 			}
-			if !withNew || len(m.ids) == 0 {
+			if keep == onlyRemoved || len(m.ids) == 0 {
 				found.made = 0
 			}
 			if found.made != 0 || found.gone != 0 {
 				found.origin = own.numberOf(origin{m.place, m.before, m.rigid}, origins)
-				own.matches = append(own.matches, found)
+				own.matches.Add(found)
 			}
 		}
-		r.matches.from = length(own.matches)
+		r.matches.from = small(own.matches.Len())
 		r.eachMention(r.Before, note)
 		before = false
 		r.eachMention(r.After, note)
-		r.matches.to = length(own.matches)
+		r.matches.to = small(own.matches.Len())
 		if d := own.idOf(r); d != nil {
 			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
 		}

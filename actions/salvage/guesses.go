@@ -18,7 +18,7 @@ type override struct {
 }
 
 func (p *Plan) assume(a action, s selector, unless string, ties *entry) {
-	p.guesses = append(p.guesses, assumption{unique.Make(override{a, s, unless}), ties})
+	p.guesses.Add(assumption{unique.Make(override{a, s, unless}), ties})
 }
 
 const (
@@ -35,7 +35,7 @@ func (p *Proposal) askAboutGuesses(plan *Plan) {
 	for n := range p.notes {
 		asked[n.selector] = asked[n.selector] || n.rule.action.namesPlaces()
 	}
-	for _, g := range plan.guesses {
+	for g := range plan.guesses.All {
 		o := g.override.Value()
 		if o.action == ignore && asked[o.selector] {
 			continue

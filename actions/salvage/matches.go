@@ -9,9 +9,9 @@ import (
 
 // match is what a row keeps of a mention that equals some ids. Rows have many, so it is a seventh of the size.
 type match struct {
-	origin     int32 // in side.origins
-	made, gone int32 // the first ids with its value: the side's new ones, and those that the other has removed
-	number     stretch
+	origin     int32   // in side.origins
+	made, gone int32   // the first ids with its value: the side's new ones, and those that the other has removed
+	text       stretch // the part of the value that equals them
 }
 
 // origin is what the matches of many rows have in common.
@@ -23,7 +23,7 @@ type origin struct {
 // numberOf adds an origin unless it is among the known ones.
 func (s *side) numberOf(from origin, known map[origin]int32) int32 {
 	if _, found := known[from]; !found {
-		known[from], s.origins = length(s.origins), append(s.origins, from)
+		known[from], s.origins = small(len(s.origins)), append(s.origins, from)
 	}
 	return known[from]
 }
@@ -31,25 +31,26 @@ func (s *side) numberOf(from origin, known map[origin]int32) int32 {
 // match looks the value up. The result has no origin yet.
 func (m *mention) match(r *row) match {
 	own := r.entry.side
-	number := stretch{int32(m.start), int32(m.end)} //nolint:gosec // a write-set is smaller than 2 GiB
-	found := match{made: own.made.first[m.value], number: number}
+	found := match{made: own.made.first[m.value], text: stretch{small(m.start), small(m.end)}}
 	if m.written(r) {
 		found.gone = own.other.removed.first[m.value]
 	}
 	return found
 }
 
-// findIDs gives a mention the ids that a match names. It returns how many of the new ones the row can have known: the
-// others follow them, since a request may store a child before its parent.
+// findIDs gives a mention the ids that a match names, and returns how many of the new ones existed by then. Those come
+// first. Later ones count only within the request, which may store a child before its parent.
 func (m *mention) findIDs(r *row, found match) (known int) {
 	own := r.entry.side
-	m.ids, m.gone = m.ids[:0], slices.AppendSeq(m.gone[:0], own.other.removed.from(found.gone))
-	for d := range own.made.from(found.made) {
+	m.ids, m.gone = m.ids[:0], slices.AppendSeq(m.gone[:0], own.other.removed.chain(found.gone))
+	for d := range own.made.chain(found.made) {
+		inRequest := d.row != r && d.row.entry.run == r.entry.run
+		ownParent := d.row == r && d.column == m.column.parent
 		switch {
 		case d.column == m.column || d.row.order < r.order:
 			m.ids = slices.Insert(m.ids, known, d)
 			known++
-		case d.row.entry.run == r.entry.run && d.row != r, d.column == m.column.parent && d.row == r:
+		case inRequest, ownParent:
 			m.ids = append(m.ids, d)
 		}
 	}
@@ -68,7 +69,8 @@ func (r *row) mentionsIn(c *Column) iter.Seq[*mention] {
 			m = &mention{}
 		}
 		own.spare, m.place = nil, place{}
-		for _, found := range own.matches[r.matches.from:r.matches.to] {
+		for i := r.matches.from; i < r.matches.to; i++ {
+			found := own.matches.At(int(i))
 			if c != nil && c != own.origins[found.origin].column {
 				continue
 			}
@@ -90,7 +92,7 @@ func (m *mention) recall(r *row, found match) {
 		m.text = from.column.text(r.at(r.image(from.before), from.column.index))
 	}
 	m.place, m.before, m.rigid = from.place, from.before, from.rigid
-	m.start, m.end = int(found.number.from), int(found.number.to)
+	m.start, m.end = int(found.text.from), int(found.text.to)
 	if m.findIDs(r, found); len(m.ids) > 0 {
 		m.value = m.ids[0].value
 	} else {

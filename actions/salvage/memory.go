@@ -7,36 +7,41 @@ import (
 // UsualMemory is the heap that is safe in 4 GB, even if that is a limit of addresses: Go reserves 1.2 GB of those.
 const UsualMemory = 2500 << 20
 
-// costs are the bytes that each such thing takes at least, besides its data, until the files of a plan are written.
-// They were measured. Keys, and values that equal ids, add up to as much again.
-type costs struct{ transaction, change, row int64 }
+// usualRows is how many narrow rows with new ids a plan takes in UsualMemory, from both sides together. Other shapes
+// can need more, so the caller must also watch its heap.
+const usualRows = 6_000_000
 
-var (
-	lostCosts = costs{transaction: 450, change: 72, row: 150}
-	keptCosts = costs{transaction: 300, change: 72, row: 100}
-)
+// volume counts what both sides have together.
+func (s *Saved) volume() (rows, bytes int64) {
+	for _, side := range []*sides.Side{s.Lost, s.Kept} {
+		for _, t := range side.Transactions {
+			bytes += int64(t.Bytes)
+			for i := range t.Changes {
+				rows += int64(t.Changes[i].Count)
+			}
+		}
+	}
+	return rows, bytes
+}
 
-// LeastMemory returns the heap below which a plan cannot be made, with the sides themselves. It decodes nothing.
-func (s *Saved) LeastMemory() int64 { return lostCosts.of(s.Lost) + keptCosts.of(s.Kept) }
+// Rows returns how many both sides have changed, and how many a plan can take in so much memory.
+func (s *Saved) Rows(memory int64) (changed, most int64) {
+	changed, _ = s.volume()
+	return changed, int64(float64(memory) / UsualMemory * usualRows)
+}
 
 // AmpleMemory returns a heap in which the sides can be read whole, and most likely be planned.
 func (s *Saved) AmpleMemory() int64 {
-	size := max(s.Lost.Oversize, s.Kept.Oversize)
-	whole := max(float64(size)/float64(sides.Limit()), 1) * float64(s.LeastMemory())
-	return max(int64(2*whole), size*sides.MemoryPerByte)
+	const margin = 1.25
+	rows, _ := s.volume()
+	size := max(s.Lost.WholeSize, s.Kept.WholeSize)
+	unread := max(float64(size)/float64(sides.Limit()), 1) // so many times the rows are in the files
+	return max(int64(margin*unread*float64(rows)/usualRows*UsualMemory), size*sides.MemoryPerByte)
 }
 
-func (each costs) of(side *sides.Side) (bytes int64) {
-	for _, t := range side.Transactions {
-		bytes += each.transaction
-		statement := ""
-		for i := range t.Changes {
-			c := &t.Changes[i]
-			if c.Statement != statement { // the changes of one statement share its text
-				statement, bytes = c.Statement, bytes+int64(len(c.Statement))
-			}
-			bytes += each.change + int64(len(c.Data)) + each.row*int64(min(c.Count, len(c.Data)))
-		}
-	}
-	return bytes
+// IsSmall reports whether a plan is quick, and safe in any shape without a watch on the heap.
+func (s *Saved) IsSmall() bool {
+	const mostRows, mostBytes = 1_000_000, 64 << 20
+	rows, bytes := s.volume()
+	return rows <= mostRows && bytes <= mostBytes
 }

@@ -1,6 +1,7 @@
 package salvage
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"errors"
@@ -32,23 +33,37 @@ func TestTheLostRowsAreOnDiskBeforeThePlanAndGetTheirFatesAfterIt(t *testing.T) 
 	}
 }
 
-func TestAPlanTakesBetweenTheLeastAndTheAmpleMemory(t *testing.T) {
+func TestAPlanKeepsWithinTheBytesForEachRow(t *testing.T) {
 	live := func() int64 {
 		var m runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&m)
 		return int64(m.HeapAlloc) //nolint:gosec // it is far smaller
 	}
-	before, s := live(), shop()
+	s := shop()
 	s.sell(s.lost, 1000, 5001, func(i int) int { return i })
 	s.sell(s.kept, 1000, 5001, func(i int) int { return i })
+	before := live()
 	study := NewStudy(&s.Saved)
-	plan, proposal := study.NewPlan(nil, false), study.Propose(false)
-	if took := live() - before; took < s.LeastMemory() || took > s.AmpleMemory() {
-		t.Errorf("it took %d bytes, want %d to %d", took, s.LeastMemory(), s.AmpleMemory())
+	proposal, plan := study.Propose(false), study.NewPlan(nil, false)
+	rows, _ := s.volume()
+	if took := (live() - before) / rows; took > UsualMemory/usualRows {
+		t.Errorf("it took %d bytes a row, want at most %d", took, UsualMemory/usualRows)
 	}
 	runtime.KeepAlive(plan)
 	runtime.KeepAlive(proposal)
+}
+
+func TestNoFileHasItsNameBeforeItIsWhole(t *testing.T) {
+	r := Result{Dir: t.TempDir()}
+	err := r.create(rowsFile, func(*bufio.Writer) {
+		if _, err := os.Stat(r.path(rowsFile)); !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("while it is written: got %v, want no such file", err)
+		}
+	})
+	if files, _ := os.ReadDir(r.Dir); err != nil || len(files) != 1 || files[0].Name() != rowsFile {
+		t.Errorf("got %v and %v, want only %s", files, err, rowsFile)
+	}
 }
 
 func TestAFileThatInflatesWithoutEndIsRefused(t *testing.T) {

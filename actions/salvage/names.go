@@ -90,7 +90,7 @@ func (d *Definition) declare(k ForeignKey, parent *Definition) {
 
 // addCompound adds the keys of the parent for which the table has all columns.
 func (d *Definition) addCompound(parent *Definition, columnFor func(target *Column) *Column) {
-	for index := range length(parent.Keys) {
+	for index := range small(len(parent.Keys)) {
 		key := parent.Keys[index]
 		var columns []int
 		for _, i := range key {

@@ -98,17 +98,17 @@ func (p *Plan) linksOf(r *row) (links []link) {
 // linkParents joins a new row with those that refer to it. But a new author or tag is not a part of each post: a later
 // request only needs the row if it has a parent of its own, or is one of several that build on the row.
 func (p *Plan) linkParents(g graph, rows []*row) {
-	var links []link
+	var links lists.Paged[link]
 	builders := map[*row][]*run{}
 	for _, r := range rows {
 		for _, l := range p.linksOf(r) {
-			links = append(links, l)
+			links.Add(l)
 			if own := r.entry.run; own.builds && own.isRequestAfter(l.parent.entry.run) && len(builders[l.parent]) < several {
 				builders[l.parent] = lists.AppendNew(builders[l.parent], own)
 			}
 		}
 	}
-	for _, l := range links {
+	for l := range links.All {
 		later := l.child.entry.run.isRequestAfter(l.parent.entry.run)
 		shared := len(builders[l.parent]) >= several || p.hasParentInRun(l.child) || p.commutes(l.child)
 		g.need(l.child.entry, l.parent.entry)

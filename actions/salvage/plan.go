@@ -49,7 +49,7 @@ type Plan struct {
 	twins   map[string][]*id // by value: ids of several tables that one place may stand for
 	merges  map[*row]bool    // the new rows that may turn out to be kept ones
 	pinned  []*Column        // a rule would let it move, but for a value in this column
-	guesses []assumption
+	guesses lists.Paged[assumption]
 }
 
 // NewPlan decides. despiteGaps leaves it to the checks in the SQL to find what missing transactions have done.

@@ -32,7 +32,8 @@ type Proposal struct {
 	referred map[*Definition]bool
 	given    Rules // those of the rules that are the person's
 
-	// These count the transactions and the pieces of a plan with the rules. That is too large to keep beside another.
+	// These sum up the plan with the rules, which is not kept: two plans would not fit in memory. held counts pieces,
+	// and the others transactions.
 	restored, settled, held int
 }
 

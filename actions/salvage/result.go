@@ -30,7 +30,7 @@ func (r *Result) Begin(s *Reading) (path string, err error) {
 	if err := os.MkdirAll(r.Dir, 0o700); err != nil || r.Private {
 		return "", err
 	}
-	return r.path(rowsFile), r.create(rowsFile, func(out *bufio.Writer) { s.writeRows(out, undecided) })
+	return r.path(rowsFile), r.create(rowsFile, s.WriteUndecidedRows)
 }
 
 // Finish writes the other files, and replaces the lost rows in one step with the same rows and their fates.
@@ -49,15 +49,23 @@ func (r *Result) Finish() (err error) {
 		return err
 	}
 	write("restore.sql", r.Plan.WriteSQL)
-	if write(rowsFile+".new", r.Plan.WriteRows); err != nil {
+	if err != nil {
 		return err
 	}
-	return os.Rename(r.path(rowsFile+".new"), r.path(rowsFile))
+	return r.replace(rowsFile, r.Plan.WriteRows)
 }
 
-// create overwrites nothing: a person may have edited an earlier result. It leaves no file that is cut off.
+// create overwrites nothing: a person may have edited an earlier result.
 func (r *Result) create(name string, content func(*bufio.Writer)) error {
-	file, err := os.OpenFile(r.path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if _, err := os.Lstat(r.path(name)); err == nil {
+		return &os.PathError{Op: "create", Path: r.path(name), Err: os.ErrExist}
+	}
+	return r.replace(name, content)
+}
+
+// replace gives a file its name only once it is whole, since the process may end at any time.
+func (r *Result) replace(name string, content func(*bufio.Writer)) error {
+	file, err := os.OpenFile(r.path(name+".incomplete"), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
@@ -67,7 +75,7 @@ func (r *Result) create(name string, content func(*bufio.Writer)) error {
 		_ = os.Remove(file.Name()) // the first error says more
 		return err
 	}
-	return nil
+	return os.Rename(file.Name(), r.path(name))
 }
 
 // writeAll leaves errors to the writer's Flush.
@@ -134,7 +142,7 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 		lines = append(lines,
 			"After the restore, empty the application's cache: "+humanize.Some(caches)+" may have old data.")
 	}
-	if r.Plan.renumbers() && restored > 0 {
+	if slices.Contains(r.Plan.moves, true) && restored > 0 {
 		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")
 	}
 	if has(NoDefinition) {

@@ -67,6 +67,9 @@ func (s *Reading) WriteRows(out *bufio.Writer) {
 	s.writeRows(out, func(index, _ int) fate { return fate{fmt.Sprint(s.Lost.Transactions[index].Seqno, ", ''"), "''"} })
 }
 
+// WriteUndecidedRows is for lost rows without a plan.
+func (s *Reading) WriteUndecidedRows(out *bufio.Writer) { s.writeRows(out, undecided) }
+
 // batch is a change, with the index of its transaction and the order of its first row.
 type batch struct {
 	change       *writeset.Change

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/internal/lists"
 )
 
 // side is the transactions of one side, and the rows that it has made and removed.
@@ -24,9 +24,9 @@ type side struct {
 	numbers       *keyNumbers
 
 	// Each row has its stretch of these.
-	offsets writeset.Image
+	offsets lists.Paged[int32] // as in a writeset.Image
 	keys    []key
-	matches []match
+	matches lists.Paged[match]
 	origins []origin // those that the matches name
 	spare   *mention // for row.mentions, which else makes garbage for each row
 }
@@ -53,14 +53,14 @@ func (n *keyNumbers) of(in tableKey, value string) key {
 	}
 	k, known := n.byValue[in][value]
 	if !known {
-		k = key(length(n.index))
+		k = key(small(len(n.index)))
 		n.byValue[in][value], n.index = k, append(n.index, in.index)
 	}
 	return k
 }
 
-// finish forgets the values that parentKeys will not ask for.
-func (n *keyNumbers) finish(tables []*Definition) {
+// forgetValues frees those that parentKeys will not ask for.
+func (n *keyNumbers) forgetValues(tables []*Definition) {
 	referred := map[tableKey]bool{}
 	for _, d := range tables {
 		for _, ref := range d.compound {
@@ -99,7 +99,8 @@ func (s *side) add(r *row) {
 			in.keys = s.addKeys(r, *in)
 		}
 	}
-	// Most updates leave the only key of their table as it is. The images then share it.
+	// Most updates leave the only key of their table as it is. The two stretches then overlap, so that row.keys has it
+	// once, as for an insert or a delete of that row.
 	before, after := r.keysOf(r.Before), r.keysOf(r.After)
 	if len(before) > 0 && len(after) > 0 && before[len(before)-1] == after[0] {
 		s.keys = slices.Delete(s.keys, int(r.After.keys.from), int(r.After.keys.from)+1)
@@ -108,13 +109,13 @@ func (s *side) add(r *row) {
 }
 
 func (s *side) addKeys(r *row, in image) stretch {
-	from := length(s.keys)
-	for index := range length(r.table.Keys) {
+	from := small(len(s.keys))
+	for index := range small(len(r.table.Keys)) {
 		if value, complete := r.valueOf(in, r.table.Keys[index]...); complete {
 			s.keys = append(s.keys, s.numbers.of(tableKey{r.table, index}, value))
 		}
 	}
-	return stretch{from, length(s.keys)}
+	return stretch{from, small(len(s.keys))}
 }
 
 // noteChanges finds what the side has made and removed. All keys must have been given out.
@@ -168,7 +169,7 @@ type id struct {
 	value  string
 	row    *row  // that has made or removed it
 	next   *id   // in its set, with the same value in another column
-	number int32 // in its set, from 1
+	number int32 // in its set, from 1: a match has 0 for none
 	taken  bool  // the kept side has made it too
 }
 
@@ -179,7 +180,7 @@ type idSet struct {
 }
 
 func (s *idSet) add(c *Column, value string, r *row) {
-	d := &id{column: c, value: value, row: r, number: length(s.all) + 1}
+	d := &id{column: c, value: value, row: r, number: small(len(s.all)) + 1}
 	s.all = append(s.all, d)
 	if s.first == nil {
 		s.first = map[string]int32{}
@@ -193,8 +194,8 @@ func (s *idSet) add(c *Column, value string, r *row) {
 	s.first[value] = d.number
 }
 
-// from yields an id and the later ones with its value. The number 0 stands for none.
-func (s *idSet) from(number int32) iter.Seq[*id] {
+// chain yields the id with a number, and the later ones with its value.
+func (s *idSet) chain(number int32) iter.Seq[*id] {
 	return func(yield func(*id) bool) {
 		if number == 0 {
 			return
@@ -207,7 +208,7 @@ func (s *idSet) from(number int32) iter.Seq[*id] {
 	}
 }
 
-func (s *idSet) withValue(value string) iter.Seq[*id] { return s.from(s.first[value]) }
+func (s *idSet) withValue(value string) iter.Seq[*id] { return s.chain(s.first[value]) }
 
 // find returns nil if the column has no such id.
 func (s *idSet) find(c *Column, value string) *id {

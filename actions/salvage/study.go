@@ -39,7 +39,7 @@ type Study struct {
 	passing    map[*row]*row // each change of a row that is gone again, with its INSERT
 }
 
-// NewStudy decodes both sides, and finds out what refers to what. Saved.LeastMemory says what that takes.
+// NewStudy decodes both sides, and finds out what refers to what.
 func NewStudy(saved *Saved) *Study {
 	s := &Study{Reading: NewReading(saved), altered: map[writeset.Name]bool{}, evidence: evidence{}}
 	for _, t := range slices.Concat(s.Kept.Transactions, s.Lost.Transactions) {
@@ -49,11 +49,11 @@ func NewStudy(saved *Saved) *Study {
 	s.lost = s.newDecoder().side(s.Lost.Transactions, numbers)
 	s.kept = s.newDecoder().side(s.Kept.Transactions, numbers)
 	s.lost.other, s.kept.other = s.kept, s.lost
-	numbers.finish(s.Tables)
+	numbers.forgetValues(s.Tables)
 	s.lost.noteChanges()
 	s.kept.noteChanges()
-	s.evidence.collect(s.lost, true)
-	s.evidence.collect(s.kept, false) // of its references, only those to removed rows decide anything
+	s.evidence.collect(s.lost, newAndRemoved)
+	s.evidence.collect(s.kept, onlyRemoved) // its other references decide nothing
 	for _, d := range s.lost.made.all {
 		d.taken = s.kept.made.find(d.column, d.value) != nil
 	}

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -172,7 +173,7 @@ const mostFindings = 150_000
 func Read(in io.Reader) (*Report, error) {
 	var r Report
 	if err := json.NewDecoder(in).Decode(&r); err != nil {
-		return nil, fmt.Errorf("it is not a report in JSON: %w", err)
+		return nil, notAReport(err)
 	}
 	if r.V < 1 || r.V > Version {
 		return nil, fmt.Errorf("its format version is %d, but this galeratop reads version %d", r.V, Version)
@@ -181,6 +182,20 @@ func Read(in io.Reader) (*Report, error) {
 		return nil, fmt.Errorf("it has %d findings, and the limit is %d", count, mostFindings)
 	}
 	return &r, nil
+}
+
+func notAReport(err error) error {
+	const not = "it is not a report in JSON: "
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return fmt.Errorf(not+"it has an unexpected value before byte %d", wrong.Offset)
+	}
+	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf(not+"it is malformed at byte %d", wrong.Offset)
+	}
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return errors.New(not + "it is empty or cut off")
+	}
+	return fmt.Errorf(not+"%w", err)
 }
 
 // Document is a report as JSON has it.

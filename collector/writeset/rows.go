@@ -85,8 +85,11 @@ func (c *Change) walk(keep bool, each func(Row)) error {
 func isSet(bitmap []byte, i int) bool { return i/8 < len(bitmap) && bitmap[i/8]&(1<<(i%8)) != 0 }
 
 // Value returns one column of an image that Rows has given.
-func (c *Change) Value(image Image, column int) Value {
-	v, at := c.Table.blank(column), image[column]
+func (c *Change) Value(image Image, column int) Value { return c.ValueAt(image[column], column) }
+
+// ValueAt is Value for what the image has in that column.
+func (c *Change) ValueAt(at int32, column int) Value {
+	v := c.Table.blank(column)
 	if v.Null, v.Absent = at == atNull, at == atAbsent; at >= 0 {
 		in := cursor{rest: c.Data[at:]}
 		v.Data = in.take(v.size(&in))

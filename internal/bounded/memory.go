@@ -10,15 +10,18 @@ import (
 // ErrMemory says that the process has outgrown its memory.
 var ErrMemory = errors.New("out of memory")
 
-// AwaitMemory returns ErrMemory once the process takes a tenth more than its soft limit, which means that the garbage
-// collector can no longer keep to it. When the context ends, it returns the cause.
+// AwaitMemory returns ErrMemory once the garbage collector cannot keep to a soft limit, or only by running all the
+// time. When the context ends, it returns the cause.
 func AwaitMemory(ctx context.Context, limit int64) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	read := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	read := []metrics.Sample{
+		{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}, {Name: "/gc/heap/live:bytes"},
+	}
 	for {
 		metrics.Read(read)
-		if float64(read[0].Value.Uint64()-read[1].Value.Uint64()) > 1.1*float64(limit) {
+		taken, live := read[0].Value.Uint64()-read[1].Value.Uint64(), read[2].Value.Uint64()
+		if float64(taken) > 1.1*float64(limit) || float64(live) > 0.96*float64(limit) {
 			return ErrMemory
 		}
 		select {

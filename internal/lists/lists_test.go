@@ -28,3 +28,18 @@ func TestFalseSortsFirst(t *testing.T) {
 		t.Error(all)
 	}
 }
+
+func TestAPagedListKeepsItsItemsAcrossPages(t *testing.T) {
+	var list lists.Paged[int]
+	for _, count := range []int{0, 1, 1 << 14, 40_000, 3} {
+		list.Clear()
+		var want []int
+		for i := range count {
+			list.Add(count + i)
+			want = append(want, count+i)
+		}
+		if got := slices.Collect(list.All); list.Len() != count || !slices.Equal(got, want) {
+			t.Errorf("of %d items, it has %d and yields %d, or other ones", count, list.Len(), len(got))
+		}
+	}
+}

@@ -118,7 +118,7 @@ const textsKept = 2048
 
 // replaceNames replaces known accounts and hosts. Node names are kept, since most sentences are about nodes.
 func (r *Redactor) replaceNames(text string) string {
-	// Each snapshot repeats most texts of the last. Until Learn forgets all names, their number only grows.
+	// Each snapshot repeats most texts of the last. A new name outdates the cache, and shows in the number of names.
 	if names := len(r.users) + len(r.hosts) + len(r.nodeNames); names != r.replacedWith || len(r.replaced) > textsKept {
 		r.replacedWith = names
 		clear(r.replaced)

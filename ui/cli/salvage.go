@@ -109,10 +109,11 @@ func runSalvage(
 	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
 		return nil
 	}
-	// Go's own GOMEMLIMIT is how a person grants more memory.
-	memory := debug.SetMemoryLimit(-1)
-	defer debug.SetMemoryLimit(memory)
-	if memory == math.MaxInt64 {
+	// Go's own GOMEMLIMIT is how a person grants more memory. A lower one must not cost the lost rows.
+	granted := debug.SetMemoryLimit(-1)
+	defer debug.SetMemoryLimit(granted)
+	memory := max(granted, salvage.UsualMemory)
+	if granted == math.MaxInt64 {
 		memory = salvage.UsualMemory
 		debug.SetMemoryLimit(memory)
 	}
@@ -137,7 +138,6 @@ type salvageJob struct {
 	dial   dialer // nil if no cluster is named
 	memory int64
 	result salvage.Result
-	begun  atomic.Bool            // files are being written
 	rows   atomic.Pointer[string] // the path of the lost rows, once they are on disk
 }
 
@@ -152,22 +152,38 @@ func (j *salvageJob) supervise(ctx context.Context, work func() error) (err erro
 	case err = <-done:
 	case err = <-cutShort:
 		if errors.Is(err, bounded.ErrMemory) {
-			err = j.lacksMemory(2 * j.memory)
-		}
-		if j.begun.Load() {
-			err = fmt.Errorf("%w; delete the files that may be incomplete", err)
+			err = needsMemory("it has outgrown "+humanize.Bytes(j.memory)+" of memory", 2*j.memory)
 		}
 	}
 	if path := j.rows.Load(); err != nil && path != nil {
-		return fmt.Errorf("%w; %s has all lost rows that were read", err, *path)
+		return fmt.Errorf("%w; the lost rows are in %s", err, *path)
 	}
 	return err
 }
 
-// lacksMemory offers no restore in parts: a part could bring back half of an order.
-func (j *salvageJob) lacksMemory(ample int64) error {
-	return usage("too much for a restore.sql within %s of memory: run this again with GOMEMLIMIT=%[2]dGiB and a new "+
-		"--output, on a machine where %[2]d GiB are free", humanize.Bytes(j.memory), ample>>30+1)
+// needsMemory offers no restore in parts: a part could bring back half of an order.
+func needsMemory(why string, ample int64) error {
+	const gib = 1 << 30
+	return usage("no restore.sql, since %s: run this again with GOMEMLIMIT=%dGiB and a new --output, on a machine "+
+		"with that much memory", why, ample/gib+1)
+}
+
+// checkSize refuses what is past a limit. Only copies can have a side that was not read whole, and with those at hand,
+// more memory gives a better result than a plan with a gap.
+func (j *salvageJob) checkSize(despiteGaps bool) error {
+	tooLarge := "side has more than " + humanize.Bytes(sides.Limit()) + " of writes"
+	switch changed, most := j.saved.Rows(j.memory); {
+	case changed > most:
+		return needsMemory("the sides have changed "+humanize.Int(changed)+" rows, and the limit is "+humanize.Int(most),
+			j.saved.AmpleMemory())
+	case despiteGaps:
+		return nil
+	case j.saved.Lost.WholeSize > 0:
+		return needsMemory("the lost "+tooLarge, j.saved.AmpleMemory())
+	case j.saved.Kept.WholeSize > 0:
+		return needsMemory("the kept "+tooLarge, j.saved.AmpleMemory())
+	}
+	return nil
 }
 
 type dialer func(context.Context) (*db.Session, error)
@@ -179,7 +195,6 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 	if err != nil {
 		return usage("--rules %s: %w", o.rules, err)
 	}
-	j.begun.Store(true)
 	path, err := j.result.Begin(reading)
 	if err != nil {
 		return usage(unwritten, err)
@@ -187,11 +202,12 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 	if path != "" {
 		j.rows.Store(&path)
 	}
-	// With the files at hand, more memory gives a whole result where this run would have a gap.
-	oversized := j.saved.Lost.Oversize+j.saved.Kept.Oversize > 0
-	if (oversized && !o.despiteGaps) || j.saved.LeastMemory() > j.memory {
+	if err := j.checkSize(o.despiteGaps); err != nil {
 		j.warnOfMissingRows(std, o)
-		return j.lacksMemory(j.saved.AmpleMemory())
+		return err
+	}
+	if !j.saved.IsSmall() && path != "" {
+		std.warn("the lost rows are in " + path + "; the other files can take some minutes")
 	}
 	study := salvage.NewStudy(j.saved)
 	if j.dial != nil {
@@ -216,11 +232,11 @@ func (j *salvageJob) run(ctx context.Context, std *streams, o *salvageOptions) e
 // warnOfMissingRows says what lost-rows.sql lacks, and how to get that in parts.
 func (j *salvageJob) warnOfMissingRows(std *streams, o *salvageOptions) {
 	switch lost := j.saved.Lost; {
-	case lost.Oversize > 0:
+	case lost.WholeSize > 0 && len(lost.Gaps) > 0:
 		left := lost.Gaps[:1] // later ones are not in the files either
-		std.warn(fmt.Sprintf("the lost side has more writes than the limit of %s, so the seqnos %s are left out. Get "+
-			"their rows as a part of their own, with --host for the names of the columns:\n"+
-			"  galeratop writes --rows-of %d --to-seqno %d %s > more-rows.sql", humanize.Bytes(sides.Limit()), left,
+		std.warn(fmt.Sprintf("lost-rows.sql lacks the seqnos %s, which did not fit. This gets their rows as a part of "+
+			"their own; add --host and your login, or the columns have no names:\n"+
+			"  galeratop writes --rows-of %d --to-seqno %d %s > more-rows.sql", left,
 			max(left[0].First, 1), left[0].Last, model.Printable(quote.ShellLine(o.lost), 0)))
 	case lost.Missing() != "":
 		std.warn("lost, on " + lost.Node + ": " + lost.Missing())

@@ -28,7 +28,7 @@ func TestPastTheLimitSalvageRefusesAndPrintsTheCommandForTheOtherRows(t *testing
 	const cache = "../../collector/writeset/testdata/lost.cache"
 	job, said := storedJob(t, salvage.UsualMemory), &strings.Builder{}
 	lost := job.saved.Lost
-	lost.Transactions, lost.Gaps, lost.Oversize = lost.Transactions[4:], writeset.Ranges{{First: 14, Last: 17}}, 1<<30
+	lost.Transactions, lost.Gaps, lost.WholeSize = lost.Transactions[4:], writeset.Ranges{{First: 14, Last: 17}}, 1<<30
 	err := job.run(t.Context(), &streams{err: said}, &salvageOptions{lost: []string{cache}})
 	if files, _ := os.ReadDir(job.result.Dir); !isUsageError(err) || len(files) != 1 {
 		t.Errorf("want a refusal and only the lost rows, got %v and %v", err, files)

@@ -291,7 +291,7 @@ func (l *slowLogs) scan(ctx context.Context, s timeline.Source, each func(*slowl
 		return err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	// Handing over takes as long as dozens of entries do. A batch is bounded by bytes too: one can have a megabyte.
+	// Waking the other goroutine costs as much as dozens of entries. The bytes count too: an entry can have a megabyte.
 	const mostEntries, mostBytes = 1024, 256 << 10
 	batches := func(yield func([]slowlog.Entry) bool) {
 		in, wanted := l.progress.reading(ctx, s.Name, file), true

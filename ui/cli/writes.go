@@ -55,7 +55,7 @@ func newWritesCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 	c.Flags().StringVar(&o.node, "node", "", "the `name` of the node to read")
 	c.Flags().Int64Var(&o.rowsOf, "rows-of", 0, "print SQL that loads the rows of this `seqno` into a schema of their own")
 	jsonFlags(c, &o.asJSON)
-	for _, other := range []string{"since", "until", "from-seqno", "json"} {
+	for _, other := range []string{"since", "until", "json"} {
 		c.MarkFlagsMutuallyExclusive("rows-of", other)
 	}
 	privacyFlag(c.Flags(), &f)
@@ -66,14 +66,15 @@ func newWritesCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 func runWrites(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o *writesOptions,
 ) (err error) {
-	if o.seqnos.Last != 0 && o.seqnos.Last < max(o.seqnos.First, 0) {
-		return usage("--to-seqno %d: it is below --from-seqno", o.seqnos.Last)
-	}
-	if o.rowsOf < 0 {
+	switch last := o.seqnos.Last; {
+	case o.rowsOf < 0:
 		return usage("--rows-of %d: give a seqno, as writes lists them", o.rowsOf)
-	}
-	if o.seqnos.Last != 0 && o.seqnos.Last < o.rowsOf {
-		return usage("--to-seqno %d: it is below --rows-of", o.seqnos.Last)
+	case o.rowsOf > 0 && o.seqnos.First != 0:
+		return usage("--from-seqno: with --rows-of, write a range as --rows-of FIRST --to-seqno LAST")
+	case last != 0 && last < o.rowsOf:
+		return usage("--to-seqno %d: it is below --rows-of", last)
+	case last != 0 && last < max(o.seqnos.First, 0):
+		return usage("--to-seqno %d: it is below --from-seqno", last)
 	}
 	var sum *writeset.Summary
 	if namesFiles(res.env, &f) {
@@ -105,9 +106,11 @@ func printRows(
 		return usage("these transactions have %s, and the limit is %s; take them in parts: --rows-of %d --to-seqno %d, "+
 			"and --rows-of %d --to-seqno %d", humanize.Bytes(o.chosen.Size), humanize.Bytes(o.chosen.Limit),
 			o.rowsOf, dropped.Seqno, dropped.Seqno+1, o.seqnos.Last)
+	case len(chosen) == 0 && o.isRange():
+		return usage("no transaction has a seqno from %d to %d; these were read: %s", o.rowsOf, o.seqnos.Last, sum.Has)
 	case len(chosen) == 0:
 		return usage("--rows-of %d: no transaction with rows has that seqno; these were read: %s", o.rowsOf, sum.Has)
-	case o.seqnos.Last > 0 && len(sum.Lacks) > 0:
+	case o.isRange() && len(sum.Lacks) > 0:
 		std.warn("the write-sets " + sum.Lacks.String() + " could not be read, so their rows are missing")
 	}
 	if t := lists.Find(chosen, func(t *writeset.Transaction) bool { return t.Undecoded != "" }); t != nil {
@@ -130,17 +133,24 @@ func printRows(
 			"are negative; name a server with --host")
 	}
 	out, reading := bufio.NewWriter(std.out), salvage.NewReading(saved)
-	reading.WriteRows(out)
+	if o.isRange() {
+		reading.WriteUndecidedRows(out) // they may be a part of the lost ones
+	} else {
+		reading.WriteRows(out)
+	}
 	std.warn("this SQL loads into the schema " + saved.RowsSchema() + "; rows that a foreign key changed are not in it")
 	return out.Flush()
 }
+
+func (o *writesOptions) isRange() bool { return o.seqnos.Last > o.rowsOf }
 
 func (o *writesOptions) filter(end time.Time) (f sides.Filter, err error) {
 	f.Seqnos = o.seqnos
 	if o.rowsOf > 0 {
 		f.Seqnos = writeset.Range{First: o.rowsOf, Last: max(o.rowsOf, o.seqnos.Last)}
 		f.Each = func(t *writeset.Transaction) {
-			if hasRows := len(t.Changes) > 0 || t.Undecoded != ""; hasRows || o.seqnos.Last > o.rowsOf {
+			// A range also lists its schema changes, as lost-rows.sql does.
+			if len(t.Changes) > 0 || t.Undecoded != "" || o.isRange() {
 				o.chosen.Add(t)
 			}
 		}

@@ -13,7 +13,7 @@ const (
 	usualLimit = 512 << 20
 	// overhead is the memory that a transaction takes besides its data.
 	overhead = 300
-	// MemoryPerByte is how much GOMEMLIMIT must grant for each byte of a side. Two sides and their plan take that.
+	// MemoryPerByte relates GOMEMLIMIT to the Limit: two full sides and their plan take five times the size of one.
 	MemoryPerByte = 5
 )
 

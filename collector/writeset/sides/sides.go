@@ -27,8 +27,8 @@ type Side struct {
 	Unread       string                  `json:"unread,omitempty"` // why nothing could be read
 	Notes        []string                `json:"notes,omitempty"`
 	Transactions []*writeset.Transaction `json:"-"` // in order
-	// Oversize is about the size of all its transactions if that is past the Limit, and else 0. A file does not have it.
-	Oversize int64 `json:"-"`
+	// WholeSize estimates the bytes of all its transactions if they exceed the Limit. It is 0 otherwise, and not saved.
+	WholeSize int64 `json:"-"`
 
 	source   *Source
 	own      Latest
@@ -150,8 +150,9 @@ func (s *Side) keepOwn(others []*Side) {
 	if dropped == nil {
 		return
 	}
-	dropped.Local = dropped.Ordinal > 0 // one that was dropped before it may be
-	if mayFollow(dropped, fork, s.lastRead) {
+	// Unreplicated writes may have been dropped before it, under the same seqno.
+	boundary := &writeset.Transaction{Seqno: dropped.Seqno, Ordinal: dropped.Ordinal, Local: dropped.Ordinal > 0}
+	if mayFollow(boundary, fork, s.lastRead) {
 		s.noteExcess(since, max(dropped.Seqno, fork))
 	}
 }
@@ -160,11 +161,11 @@ func (s *Side) keepOwn(others []*Side) {
 func (s *Side) noteExcess(since writeset.Range, dropped int64) {
 	s.has, since.Last = s.has.Above(dropped), max(since.Last, dropped)
 	s.findGaps(since)
-	// The size of all may include what came before the fork.
-	share := float64(since.Last-since.First+1) / float64(max(since.Last-dropped, 1))
-	s.Oversize = min(s.own.Size, int64(share*float64(s.own.Limit)))
+	// own.Size may include what came before the fork, so the seqnos give a second estimate.
+	timesTheLimit := float64(since.Last-since.First+1) / float64(max(since.Last-dropped, 1))
+	s.WholeSize = min(s.own.Size, int64(timesTheLimit*float64(s.own.Limit)))
 	s.Notes = append(s.Notes, fmt.Sprintf("%s has more writes than the limit of %s, so those up to seqno %d are left "+
-		"out. To go on, give copies of both sides' files to salvage, with --lost and --kept.",
+		"out. With a larger GOMEMLIMIT, salvage reads them from copies of the files: see --lost and --kept.",
 		s.Node, humanize.Bytes(s.own.Limit), dropped))
 }
 

@@ -47,8 +47,8 @@ func TestOnlyASidesOwnWritesUseUpItsMemory(t *testing.T) {
 	} {
 		debug.SetMemoryLimit(cmp.Or(c.memory, math.MaxInt64))
 		side := Compare(t.Context(), 0, mebibytes(c.shared, c.own, 2), mebibytes(c.shared, 1, 3))[0]
-		if len(side.Transactions) != c.kept || !slices.Equal(side.Gaps, c.gaps) || side.Oversize != c.oversize {
-			t.Errorf("want %+v, got an oversize of %d and %s", c, side.Oversize, side.Line())
+		if len(side.Transactions) != c.kept || !slices.Equal(side.Gaps, c.gaps) || side.WholeSize != c.oversize {
+			t.Errorf("want %+v, got an oversize of %d and %s", c, side.WholeSize, side.Line())
 		}
 		if !slices.IsSortedFunc(side.Transactions, writeset.Compare) || (side.Notes != nil) != (c.oversize > 0) {
 			t.Errorf("%+v: want the transactions in order, and a note only past the limit: %q", c, side.Notes)

@@ -136,7 +136,9 @@ func (w *workshop) expenseOf(ctx context.Context, t trial, argv []string) (c exp
 		_, _ = screen.WriteString("q\n") // for any question
 	}
 	begin := time.Now()
-	if err := cmd.Run(); cmd.ProcessState == nil || cmd.ProcessState.ExitCode() > t.worstCode {
+	err = cmd.Run()
+	crashed := strings.Contains(stderr.String(), "\ngoroutine ") // Go then exits with 2, as some findings do
+	if crashed || cmd.ProcessState == nil || cmd.ProcessState.ExitCode() > t.worstCode {
 		return c, fmt.Errorf("%s: %w: %.500s", argv[0], err, stderr)
 	}
 	c.seconds, c.cpu = time.Since(begin).Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()

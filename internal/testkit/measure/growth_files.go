@@ -85,7 +85,7 @@ func (w *workshop) recording(ctx context.Context, scale int) ([]trial, error) {
 		{name: "top, 3.5 h of recording", args: []string{"top", path}, peer: floor},
 		{name: "top --compare, the same", args: []string{"top", "--compare=10m", path}, peer: floor},
 		{name: "top, its last 10 minutes", args: []string{"top", "--since=10m", path}},
-		{name: "bundle, the same", args: bundle, peer: floor},
+		{name: "bundle, all 3.5 h", args: bundle, peer: floor},
 	}, errors.Join(err, out.Close())
 }
 

@@ -112,7 +112,11 @@ func (w *workshop) splitBrain(ctx context.Context, scale int) ([]trial, error) {
 	gcache := filepath.Join(lost.DataDir, "galera.cache")
 	salvage := w.on("salvage, 30,000 orders a side", 0, "salvage", "-o", "lost", "--lost", gcache,
 		"--kept", filepath.Join(kept.DataDir, "galera.cache"))
-	return []trial{salvage, {name: "writes, the same", args: []string{"writes", gcache}}}, err
+	return []trial{
+		salvage,
+		{name: "writes, the same", args: []string{"writes", gcache}},
+		{name: "writes --rows-of, the same", args: []string{"writes", "--rows-of=1", "--to-seqno=1000000", gcache}},
+	}, err
 }
 
 func (w *workshop) split(ctx context.Context, off *cluster.Node) error {
