@@ -109,14 +109,8 @@ func runSalvage(
 	if !wantsFiles && s != nil && reportEnded(std, store.Losses(s)) {
 		return nil
 	}
-	// Go's own GOMEMLIMIT is how a person grants more memory. A lower one must not cost the lost rows.
-	granted := debug.SetMemoryLimit(-1)
-	defer debug.SetMemoryLimit(granted)
-	memory := max(granted, salvage.UsualMemory)
-	if granted == math.MaxInt64 {
-		memory = salvage.UsualMemory
-		debug.SetMemoryLimit(memory)
-	}
+	memory, restore := limitMemory()
+	defer restore()
 	dir := cmp.Or(o.output, time.Now().Format("salvage-20060102-150405"))
 	job := &salvageJob{memory: memory, result: salvage.Result{Dir: dir, Private: res.private()}}
 	return job.supervise(ctx, func() (err error) {
@@ -130,6 +124,16 @@ func runSalvage(
 		}
 		return job.run(ctx, std, o)
 	})
+}
+
+// limitMemory returns the heap that salvage may take. Go's own GOMEMLIMIT is how a person grants more. A lower one only
+// paces the garbage collector, since it must not cost the lost rows.
+func limitMemory() (memory int64, restore func()) {
+	if granted := debug.SetMemoryLimit(-1); granted != math.MaxInt64 {
+		return max(granted, salvage.UsualMemory), func() {}
+	}
+	debug.SetMemoryLimit(salvage.UsualMemory)
+	return salvage.UsualMemory, func() { debug.SetMemoryLimit(math.MaxInt64) }
 }
 
 // salvageJob turns what was saved into a result.
