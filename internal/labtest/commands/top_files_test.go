@@ -81,7 +81,7 @@ func TestALateStatementIsFoundAmongMoreThanFitInMemory(t *testing.T) {
 	for i := range many {
 		sum.Add("db1", &slowlog.Entry{Took: time.Millisecond, Text: fmt.Sprintf("SELECT a%d FROM t", i)})
 	}
-	sum.Add("db1", &slowlog.Entry{Took: time.Minute, Text: []byte("COMMIT")})
+	sum.Add("db1", &slowlog.Entry{Took: time.Minute, Text: "COMMIT"})
 	r := sum.Ranking()
 	if first := r.Statements[0]; first.Text != "commit" || r.Distinct > many/2 || math.Round(r.Seconds) != 90 {
 		t.Errorf("%d statements, %f s: %+v", r.Distinct, r.Seconds, first)
@@ -133,7 +133,7 @@ func TestChangesInASparseLog(t *testing.T) {
 func TestNumberedTablesAreOneStatement(t *testing.T) {
 	var sum top.Entries
 	add := func(took time.Duration, text string, args ...any) {
-		sum.Add("db1", &slowlog.Entry{Took: took, Text: fmt.Appendf(nil, text, args...)})
+		sum.Add("db1", &slowlog.Entry{Took: took, Text: fmt.Sprintf(text, args...)})
 	}
 	for i := range 60 {
 		add(time.Second, "SELECT site_%d_meta.md5 FROM `db%[1]d`.`Site_%[1]d_meta`", i)
