@@ -2,8 +2,10 @@ package labtest
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -43,6 +45,9 @@ func CloseAllGaps(t *testing.T, servers []*cluster.Node, addresses []string) []d
 	t.Helper()
 	const user = "o'b`r\\ @;x"
 	Exec(t, servers[0], "CREATE USER `o'b``r\\ @;x`@'%' IDENTIFIED BY '...'")
+	for _, server := range servers[1:] {
+		awaitAccount(t, server, user)
+	}
 	before, code := Examine(t, user, addresses)
 	if code == 0 || len(before) != len(servers) || !slices.Contains(WithStatus(before[0], doctor.Missing), "process") {
 		t.Fatalf("exit code %d: %+v", code, before)
@@ -62,4 +67,20 @@ func CloseAllGaps(t *testing.T, servers []*cluster.Node, addresses []string) []d
 		}
 	}
 	return after
+}
+
+// awaitAccount waits until a server has applied the CREATE USER of another.
+func awaitAccount(t *testing.T, server *cluster.Node, user string) {
+	t.Helper()
+	const count = "SELECT COUNT(*) FROM mysql.user WHERE HEX(user) = '%X'"
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		found := 0
+		if err := server.DB().QueryRowContext(t.Context(), fmt.Sprintf(count, user)).Scan(&found); err != nil {
+			t.Fatal(err)
+		}
+		if found > 0 {
+			return
+		}
+	}
+	t.Fatalf("%s does not get the account %q", server.Name, user)
 }

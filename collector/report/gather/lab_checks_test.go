@@ -59,7 +59,9 @@ func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
 	var got []string
 	step := func(checks string, do func()) {
 		for _, n := range c.Nodes() { // time shares must not depend on how slow earlier steps were
-			run(t, n, "TRUNCATE performance_schema.events_statements_summary_by_digest")
+			// If it were replicated, that of one node could abort that of the next.
+			run(t, n, "SET wsrep_on = OFF", "TRUNCATE performance_schema.events_statements_summary_by_digest",
+				"SET wsrep_on = ON")
 		}
 		do()
 		got, want = append(got, fired(t, c, time.Minute)...), append(want, strings.Fields(checks)...)

@@ -134,6 +134,10 @@ func evictStarved(t *testing.T, rhythm []pause) {
 		}
 		testkit.AtLeast(t, "% of the calm checkouts after an eviction", 100*share, 30)
 	}
+	if !s.Node(3).Running() { // Galera ends a server that learns of its eviction while it asks for a state transfer
+		console.Shows(`CRITICAL  db3 is down`)
+		return
+	}
 	console.Shows(`(WARNING|CRITICAL)  db3 .*evicted`)
 }
 
