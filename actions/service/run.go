@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
@@ -36,7 +37,7 @@ type hostWork struct {
 
 // report shows a line of output and keeps it.
 func (w *hostWork) report(line string) {
-	line = sqltext.HideSecrets(line)
+	line = sqltext.HideSecrets(secret.Line(line))
 	w.subject.keepOutput(line)
 	w.run.Publish(actions.Progress{Step: w.step, Stage: actions.Running, Text: line})
 }

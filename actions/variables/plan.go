@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -133,6 +134,8 @@ func (c *settingCase) rejectImpossible(p *actions.Plan) {
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	case forbidden(c.subject.name) != nil:
 		p.Reject(forbidden(c.subject.name))
+	case c.touchesSecret():
+		p.Reject(secretRefusal(c.subject.name))
 	case len(c.nodes) == 0 && c.subject.node != "":
 		p.Reject(actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))
 	case len(c.nodes) == 0:
@@ -174,7 +177,7 @@ func (c *settingCase) titleOn(nodes []*model.Node) string {
 	case t.remove:
 		return fmt.Sprintf("Remove %s from %s on %s", t.name, settings.OwnFile, where)
 	}
-	return fmt.Sprintf("Set %s to %s on %s", t.name, displayValue(t.value), where)
+	return fmt.Sprintf("Set %s to %s on %s", t.name, displayValue(secret.Value(t.name, t.value)), where)
 }
 
 // check evaluates the preconditions. Each depends on the previous ones, so it stops at the first failure that cannot be

@@ -1,8 +1,11 @@
 package variables
 
 import (
+	"slices"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -33,10 +36,25 @@ func forbidden(name string) *actions.Refusal {
 		return actions.NewRefusal("dedicated-action", "there is an action for "+name+" that checks its consequences: "+dedicatedActions[name]+", under a")
 	case blocked[name] != "":
 		return actions.NewRefusal("blocked", name+" is not set here: "+blocked[name])
-	case settings.IsSecret(name):
-		return actions.NewRefusal("secret", name+" is not set here: its value is a credential and would end up in the audit log")
+	case secret.Is(name):
+		return secretRefusal(name)
 	}
 	return nil
+}
+
+func secretRefusal(name string) *actions.Refusal {
+	const why = " is not set here: its value can hold a credential, which would end up in the audit log"
+	return actions.NewRefusal("secret", name+why)
+}
+
+// touchesSecret reports whether the new value has a secret, or an old one, which could then not be put back.
+func (c *settingCase) touchesSecret() bool {
+	t := c.subject
+	isMasked := func(n *model.Node) bool {
+		a, _ := t.current(n)
+		return secret.IsMasked(a.Value)
+	}
+	return secret.Value(t.name, t.value) != t.value || slices.ContainsFunc(c.nodes, isMasked)
 }
 
 // Forbidden returns why a setting cannot be changed on the nodes, whatever the value; "" if no reason is

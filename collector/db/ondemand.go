@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/gtid"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // Sample reads the server's current status, variables and replication state.
@@ -88,7 +89,7 @@ func (s *Session) Globals(ctx context.Context, names ...string) (map[string]stri
 		}},
 		Row: func(_ *model.Sample, r Row) {
 			name := strings.ToLower(r.Text(0, 64))
-			out[name] = redact(name, r.Text(1, 8192))
+			out[name] = secret.Value(name, r.Text(1, 8192))
 		},
 	}, &model.Sample{Server: s.Server}, 0)
 	return out, err

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -35,7 +36,7 @@ var values = &Statement{
 	Forms: []Form{{SQL: "SHOW GLOBAL VARIABLES", Columns: []string{"Variable_name", "Value"}}},
 	Row: func(s *model.Sample, r Row) {
 		name := strings.ToLower(r.Word(0, 64))
-		s.Slow.Settings.Rows[name] = model.Assignment{Value: redact(name, r.Text(1, 8192))}
+		s.Slow.Settings.Rows[name] = model.Assignment{Value: secret.Value(name, r.Text(1, 8192))}
 	},
 }
 
@@ -57,7 +58,8 @@ var origins = &Statement{
 	Start: func(s *model.Sample) { s.Slow.Settings.Traced = true },
 	Row: func(s *model.Sample, r Row) {
 		updateSetting(s, r, func(name string, a *model.Assignment) {
-			a.Default, a.Origin, a.Fixed = redact(name, r.Text(1, 8192)), model.ParseOrigin(r.Raw(2)), r.Raw(3) == "YES"
+			a.Default = secret.Value(name, r.Text(1, 8192))
+			a.Origin, a.Fixed = model.ParseOrigin(r.Raw(2)), r.Raw(3) == "YES"
 			if len(r) > 4 {
 				a.Path = r.Text(4, 512)
 			}

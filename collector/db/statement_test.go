@@ -204,15 +204,3 @@ func TestTheBinaryLogIsNotAskedForWhileItMayBeLocked(t *testing.T) {
 		}
 	}
 }
-
-func TestCredentialsInVariablesAreHidden(t *testing.T) {
-	if got := redact("wsrep_sst_auth", "root:secret"); got != "********" {
-		t.Errorf("shown as %q", got)
-	}
-	if got := redact("wsrep_sst_auth", ""); got != "" {
-		t.Errorf("empty is shown as %q", got)
-	}
-	if got := redact("wsrep_node_name", "db1"); got != "db1" {
-		t.Errorf("shown as %q", got)
-	}
-}

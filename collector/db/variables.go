@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // shownVariables are the non-wsrep variables that Variables reads.
@@ -39,7 +40,8 @@ var Variables = &Statement{
 	}},
 	Start: func(s *model.Sample) { s.Slow.Variables = &model.Variables{Values: make(map[string]string, 80)} },
 	Row: func(s *model.Sample, r Row) {
-		s.Slow.Variables.Values[strings.ToLower(r.Word(0, 64))] = shared(redact(r.Raw(0), model.Printable(r.Raw(1), 8192)))
+		name := strings.ToLower(r.Word(0, 64))
+		s.Slow.Variables.Values[name] = shared(secret.Value(name, model.Printable(r.Raw(1), 8192)))
 	},
 	Then: (*Session).afterVariables,
 }
@@ -71,15 +73,4 @@ func (s *Session) readSemiSync(ctx context.Context, sample *model.Sample) error 
 		return err
 	}
 	return nil
-}
-
-// redact hides credentials: wsrep_sst_auth holds a cleartext user and password on servers that still have it, and any
-// account can read report_password. Password policy settings are not secret.
-func redact(name, value string) string {
-	name = strings.ToLower(name)
-	secret := name == "wsrep_sst_auth" || strings.HasSuffix(name, "_password") && name != "disconnect_on_expired_password"
-	if secret && value != "" {
-		return "********"
-	}
-	return value
 }

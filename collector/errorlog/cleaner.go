@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // Cleaner makes the lines of one log fit to be shown: printable, and without secrets. It must be given all of them in order,
@@ -22,7 +23,7 @@ func (c *Cleaner) Clean(l Line, limit int) Line {
 	text := model.Printable(strings.ReplaceAll(l.Text, "\t", "  "), limit)
 	l.Text = hideSecrets(text)
 	if joined := c.before + " " + text; c.hiding || c.before != "" && !strings.HasSuffix(hideSecrets(joined), " "+l.Text) {
-		l.Text = "********"
+		l.Text = secret.Hidden
 	}
 	c.hiding = l.Text != text
 	c.before = strings.TrimSpace(c.before + " " + text)

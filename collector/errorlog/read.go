@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
@@ -172,11 +173,7 @@ func clean(text string) string {
 
 // hideSecrets hides passwords in statements, and in the command lines of SST scripts and backup tools.
 func hideSecrets(text string) string {
-	for _, option := range []string{"--auth ", "--password", "wsrep_sst_auth=", "--encrypt-key="} {
-		if before, _, ok := strings.Cut(text, option); ok {
-			text = before + strings.TrimRight(option, " =") + " …"
-		}
-	}
+	text = secret.Line(text)
 	if !strings.Contains(text, "://") && !strings.Contains(text, "using password") {
 		return sqltext.HideSecrets(text)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/container"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/settings"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // container returns the node's container if docker or podman runs the server as its command, and else nil.
@@ -103,7 +103,7 @@ func unitOf(command []string, env map[string]string, whose string) Unit {
 		if o.Variable != "" {
 			from = o.Variable + " in the environment of " + whose
 		}
-		if name, _ := readOption(strings.TrimPrefix(o.Text, "--")); !settings.IsSecret(name) {
+		if !secret.InArgument(o.Text) {
 			u.Arguments = append(u.Arguments, Argument{Text: model.Printable(o.Text, valueLimit), From: from, variable: o.Variable})
 		}
 	}

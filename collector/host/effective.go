@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -180,7 +181,7 @@ const valueLimit = 8000
 func faults(text string) []string {
 	var marked, plain, warned []string
 	for line := range strings.Lines(text) {
-		line = model.Printable(withoutValue(strings.TrimSpace(line)), lineLimit)
+		line = model.Printable(secret.Line(strings.TrimSpace(line)), lineLimit)
 		_, said, ok := strings.Cut(line, "[ERROR] ")
 		switch {
 		case ok && !strings.HasSuffix(said, "Aborting"):
@@ -197,19 +198,6 @@ func faults(text string) []string {
 		return marked
 	}
 	return append(plain, warned...)
-}
-
-var (
-	unknownSetting = regexp.MustCompile(`(unknown (?:variable|option) '[\w.-]+[= :])(.*)'`)
-	harmlessValue  = regexp.MustCompile(`(?i)^(\d{1,3}|\d+[KMGT]|on|off)$`)
-)
-
-// withoutValue hides the value of an unknown option. Its name is mistyped, and so cannot tell whether that is a secret.
-func withoutValue(line string) string {
-	if found := unknownSetting.FindStringSubmatch(line); found == nil || harmlessValue.MatchString(found[2]) {
-		return line
-	}
-	return unknownSetting.ReplaceAllString(line, "${1}...'")
 }
 
 // lateFaults extracts the errors that end a real start, although --help exits with 0 after them.

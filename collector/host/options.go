@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -208,7 +209,7 @@ func fileOptionsOf(text, source string) FileOptions {
 	o := FileOptions{Values: map[string]string{}, Earlier: map[string]string{}, Source: source}
 	eachOption(text, func(name, value string) {
 		name = strings.ToLower(name)
-		if settings.IsSecret(name) {
+		if secret.Is(name) {
 			return
 		}
 		if name == "skip_log_bin" { // the only way to turn it off, since any value of log_bin names the logs
@@ -217,7 +218,7 @@ func fileOptionsOf(text, source string) FileOptions {
 		if earlier, twice := o.Values[name]; twice {
 			o.Earlier[name] = earlier
 		}
-		o.Values[name] = model.Printable(value, valueLimit)
+		o.Values[name] = secret.Value(name, model.Printable(value, valueLimit))
 	})
 	return o
 }

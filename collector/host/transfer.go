@@ -10,7 +10,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Transfer is what the scripts of a state transfer find on a host.
@@ -64,7 +63,6 @@ func parseTransfer(text string) Transfer {
 			}
 		case strings.HasPrefix(name, "keyring_"), name == "early_plugin_load" && strings.Contains(value, "keyring"):
 			t.Keyring = true
-		case name == "wsrep_provider_options", settings.IsSecret(name):
 		case slices.Contains(transferOptions, name):
 			t.Options[name] = model.Printable(strings.TrimSpace(value), lineLimit)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -262,7 +263,8 @@ type variable struct {
 func (v *variable) arguments() []Argument {
 	var out []Argument
 	for word := range strings.FieldsSeq(v.value) {
-		if word = strings.TrimPrefix(unquoted(word), "$"); strings.HasPrefix(word, "--") {
+		word = strings.TrimPrefix(unquoted(word), "$")
+		if strings.HasPrefix(word, "--") && !secret.InArgument(word) {
 			out = append(out, Argument{Text: model.Printable(word, lineLimit), From: v.from, Transient: v.transient})
 		}
 	}

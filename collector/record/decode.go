@@ -71,6 +71,7 @@ func (d *partDecoder) decode(row []byte) (*model.Snapshot, error) {
 			l.Version, model.SnapshotVersion)
 	}
 	l.Events = l.New
+	hideChangedSecrets(l.Events)
 	inLine := 0
 	for _, n := range l.Nodes {
 		inLine += d.restore(n, l.Same[n.ID])
@@ -95,6 +96,7 @@ func (d *partDecoder) restore(n *model.Node, same *threadDelta) int {
 		d.nodes[n.ID] = before
 	}
 	restoreCuts(n.Sample)
+	hideSecrets(&n.Sample.Slow)
 	restoreUnchanged(&n.Sample.Slow, before.slow)
 	list := before.threads.decode(n.Sample.Processes.Rows, same)
 	d.threads += len(list) - len(before.threads.list)

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"regexp"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -65,10 +64,3 @@ func AreRead(n *model.Node) bool {
 	s := n.Sample.Slow.Settings
 	return s != nil && len(s.Rows) > 0 && !s.At.Before(n.Restart)
 }
-
-// IsSecret reports whether a setting's value may be a credential.
-func IsSecret(name string) bool {
-	return name == "wsrep_sst_auth" || name == "file_key_management_filekey" || secretName.MatchString(name)
-}
-
-var secretName = regexp.MustCompile(`password$|keyring|_key_data|_token$`)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // Drift is how a running value relates to its value after a restart.
@@ -89,7 +90,7 @@ func isCompleted(running, written string) bool {
 
 // DriftOf compares a running value with the option files, or with the default if they do not set it.
 func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
-	if IsSecret(name) || matches(transient, name) {
+	if secret.Is(name) || matches(transient, name) {
 		return DriftUnknown
 	}
 	if !file.Read {

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // masked returns a copy of a snapshot without the data of clients, and without the owners of home directories.
@@ -59,6 +60,7 @@ func (b *bundle) planned(r *actions.PastRun, text string) string {
 
 // outcome masks what came of a run, which may pass on the words of a server.
 func (b *bundle) outcome(r *actions.PastRun, text string) string {
+	text = secret.Stored(text)
 	if b.redactor != nil && isOwnText(r) {
 		return b.redactor.Action(text)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model/access"
+	"github.com/galeratop/galeratop/model/secret"
 )
 
 // servers checks the status and variables of each server, and the accounts of the first.
@@ -22,7 +23,10 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, MinUptime: v.settled, Host: &hosts[i]}
 		c.Manager, c.Shares = s.Manager, v.Shares
 		into := func(m map[string]string) func(db.Row) {
-			return func(r db.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 16<<10) }
+			return func(r db.Row) {
+				name := strings.ToLower(r.Text(0, 128))
+				m[name] = secret.Value(name, r.Text(1, 16<<10))
+			}
 		}
 		err := s.rows(ctx, "SHOW GLOBAL STATUS", into(c.Status))
 		if err == nil {
