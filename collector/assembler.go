@@ -66,6 +66,7 @@ type assembler struct {
 	began          time.Time
 	newChance      time.Time // for a refused login; see noteAccounts
 	partingsFailed bool      // an error of the record of diverged data has been reported
+	handoverFailed bool      // likewise
 
 	balancers []*balancerWatch
 	failures  readFailures

@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/collector/handover"
 	"github.com/galeratop/galeratop/collector/member"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/collector/source"
@@ -53,6 +54,8 @@ type Options struct {
 	Balancers []balancer.Client
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *splitbrain.Store
+	// Handover keeps what the diagnosis learns for the next process. It may be nil.
+	Handover *handover.Store
 	// Identify asks the host at a node's address who it is, and whom its files list. It is optional.
 	Identify func(ctx context.Context, n *model.Node) (*member.Identity, error)
 	// Log reads the error log on a node's host; nil without host access.
@@ -164,8 +167,10 @@ func (c *Collector) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(access.ForMonitoring(ctx))
 	a := newAssembler(ctx, c)
 	safe.Go(func() { a.rosterWorker.run(ctx) })
+	c.options.Handover.Load()
 	a.run(ctx)
 	cancel()
+	c.options.Handover.Close(a.diagnosis, c.latest.Load())
 	a.pollers.Wait()
 	a.closeBalancers()
 	_ = c.options.Apart.Flush(partingsFlushTimeout) // the store keeps the error for its owner

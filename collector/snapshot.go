@@ -29,7 +29,7 @@ func (a *assembler) gatherSamples(now time.Time) *model.Snapshot {
 	}
 	s := &model.Snapshot{Tick: a.tick, At: now, Interval: a.interval, Cluster: a.c.options.Cluster}
 	s.MembersFound = !a.discovering && !a.pods.Looking
-	s.Looking = !s.MembersFound || a.pendingProbes > 0
+	s.Looking = !s.MembersFound || a.pendingProbes > 0 || !a.rosterLoaded
 	for _, n := range a.nodes {
 		if !n.isLeftOut() {
 			s.Nodes = append(s.Nodes, n.view(now))
@@ -66,7 +66,13 @@ func (a *assembler) addFacts(s *model.Snapshot) {
 }
 
 // addFindings adds where each node stands, and then the findings and the verdict.
-func (a *assembler) addFindings(s *model.Snapshot) { a.diagnosis.Limited(a.c.Limits()).Next(s) }
+func (a *assembler) addFindings(s *model.Snapshot) {
+	if err := a.c.options.Handover.Fill(a.diagnosis, s); err != nil && !a.handoverFailed {
+		a.diagnosis.Note(s.At, "a restart would forget what was seen: "+model.Printable(err.Error(), 300))
+		a.handoverFailed = true
+	}
+	a.diagnosis.Limited(a.c.Limits()).Next(s)
+}
 
 // followUp decides from the findings what is read next, says what was not seen, and stores what must be remembered.
 func (a *assembler) followUp(s *model.Snapshot) {
@@ -79,6 +85,7 @@ func (a *assembler) followUp(s *model.Snapshot) {
 	a.fillRetired(s)
 	s.NotSeen = append(a.failures.unseen(s.At), s.NotSeen...)
 	a.c.options.Apart.Observe(s)
+	a.c.options.Handover.Keep(a.diagnosis, s)
 }
 
 // disambiguateNames names servers by address if all they have is a shared host name.

@@ -16,13 +16,29 @@ func (a Average) Exceeds(usual Average) bool {
 		a.Events*usual.Statements >= byStatement*usual.Events*a.Statements
 }
 
-// Baseline is how often a node had a rule's symptom before a fault. Its JSON form is stored.
+// Baseline is how often a node usually has a rule's symptom. Its JSON form is stored.
 type Baseline struct {
-	Rule     string    `json:"rule"`
-	Node     string    `json:"node"` // ID
-	Usual    Average   `json:"usual"`
-	Exceeded time.Time `json:"exceeded"` // when it last was
+	Rule  string       `json:"rule"`
+	Kind  BaselineKind `json:"kind,omitempty"`
+	Node  string       `json:"node"` // ID
+	Usual Average      `json:"usual"`
+	At    time.Time    `json:"exceeded"` // when it was last noted, or exceeded
 }
 
-// Expired reports whether the fault has been over for longer than its pauses last.
-func (b Baseline) Expired(now time.Time) bool { return now.Sub(b.Exceeded) > time.Hour }
+// BaselineKind says when a baseline was noted.
+type BaselineKind string
+
+// The kinds of baselines.
+const (
+	BaselineFrozen BaselineKind = ""      // when a fault began
+	BaselineCalm   BaselineKind = "calm"  // while clients worked, and nothing was wrong
+	BaselineHabit  BaselineKind = "habit" // when it last excused the symptom
+)
+
+// Expired reports whether a fault has been over for longer than its pauses last, or nobody has looked for a month.
+func (b Baseline) Expired(now time.Time) bool {
+	if b.Kind == BaselineFrozen {
+		return now.Sub(b.At) > time.Hour
+	}
+	return now.Sub(b.At) > 30*24*time.Hour
+}

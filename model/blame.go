@@ -68,8 +68,6 @@ type Blame struct {
 	IdleFor, IdleForAll time.Duration
 	// MaxConnections is the value that RaiseConnections proposes.
 	MaxConnections int64
-	// Baselines are those that the symptom exceeds.
-	Baselines []Baseline
 }
 
 // AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.

@@ -68,7 +68,7 @@ func (a *Assistant) markRepaired(id string) error {
 	if options.Session.ReadOnly || options.Apart == nil {
 		return errors.New("this console stores nothing")
 	}
-	return options.Apart.MarkSound(a.Runner.Latest(), []string{id}, options.Clock())
+	return options.Apart.MarkSound(a.Runner.Latest(), []string{id}, model.FlawDamaged, options.Clock())
 }
 
 // damagedMember has a damaged table repaired, or else stops its member to rebuild it from one that is sound.
@@ -95,7 +95,7 @@ func damagedMember(w *world) *steps.Move {
 			"it would pass the damage on.",
 		Will: []string{
 			"After the SST that follows, the rows of tables that are not InnoDB exist only in the copy of its data.",
-			"If " + n.Name + " has been repaired, leave this recovery, and run galeratop verify.",
+			"If " + n.Name + " has been repaired, leave this recovery, and run galeratop equal.",
 		},
 		Lossless: true,
 	})

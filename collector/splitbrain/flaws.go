@@ -107,15 +107,15 @@ func (b *Store) MarkUnequal(s *model.Snapshot, ids []string, tables string, at t
 	}})
 }
 
-// MarkSound records that all rows of some nodes have been read since a time, and are equal. After an error it is stored
-// later.
-func (b *Store) MarkSound(s *model.Snapshot, ids []string, since time.Time) error {
-	return b.store(&change{func(r *record) bool { return r.markSound(s, ids, since) }})
+// MarkSound ends the flaws of one kind on some nodes, which were examined for it from a time on. After an error it is
+// stored later.
+func (b *Store) MarkSound(s *model.Snapshot, ids []string, kind model.FlawKind, since time.Time) error {
+	return b.store(&change{func(r *record) bool { return r.markSound(s, ids, since, kind) }})
 }
 
-func (r *record) markSound(s *model.Snapshot, ids []string, at time.Time) (changed bool) {
+func (r *record) markSound(s *model.Snapshot, ids []string, at time.Time, kinds ...model.FlawKind) (changed bool) {
 	for _, id := range ids {
-		changed = r.settleFlaws(s, id, at) || changed
+		changed = r.settleFlaws(s, id, at, kinds...) || changed
 	}
 	return changed
 }

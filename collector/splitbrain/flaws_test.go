@@ -26,6 +26,9 @@ func TestDamageOutlastsTheLogUntilTheNodeIsRebuiltOrShownSound(t *testing.T) {
 	const db3 = "db3:3306"
 	member := view(10, true, 2, "1", "2", "3")
 	later := time.Date(2026, 3, 1, 15, 0, 0, 0, time.UTC)
+	examined := func(kind model.FlawKind, at time.Time) func(*Store, *model.Snapshot) error {
+		return func(b *Store, s *model.Snapshot) error { return b.MarkSound(s, []string{db3}, kind, at) }
+	}
 	for name, c := range map[string]struct {
 		then    func(*Store, *model.Snapshot) error
 		log     string
@@ -35,15 +38,12 @@ func TestDamageOutlastsTheLogUntilTheNodeIsRebuiltOrShownSound(t *testing.T) {
 		"it is restarted": {
 			log: member + badPage + shutdown + loadedAt(10) + view(12, true, 2, "1", "2", "3"), damaged: true,
 		},
-		"it gets an SST": {log: member + badPage + sstLines("3", "1", 20)},
-		"all rows were read": {
-			log:  member + badPage,
-			then: func(b *Store, s *model.Snapshot) error { return b.MarkSound(s, []string{db3}, later) },
+		"it gets an SST":  {log: member + badPage + sstLines("3", "1", 20)},
+		"it was repaired": {log: member + badPage, then: examined(model.FlawDamaged, later)},
+		"it was repaired before": {
+			log: member + badPage, damaged: true, then: examined(model.FlawDamaged, later.Add(-3*time.Hour)),
 		},
-		"they were read before": {
-			log: member + badPage, damaged: true,
-			then: func(b *Store, s *model.Snapshot) error { return b.MarkSound(s, []string{db3}, later.Add(-3*time.Hour)) },
-		},
+		"only its rows were compared": {log: member + badPage, damaged: true, then: examined(model.FlawUnequal, later)},
 	} {
 		path, s := filepath.Join(t.TempDir(), "apart.json"), snapshotOf(0, "db1+db2+db3")
 		first := New(path)

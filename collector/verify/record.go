@@ -19,7 +19,8 @@ func (r *Result) whatDiffers() string {
 	return cmp.Or(humanize.Some(tables), "the definitions of tables")
 }
 
-// Record stores which members differ, or were read whole and are equal, for the diagnosis and recover.
+// Record stores which members differ, or were read whole and are equal, for the diagnosis and recover. Equal rows
+// say nothing of damage, which may be in an index that the comparison did not read.
 func (r *Result) Record(store *splitbrain.Store, s *model.Snapshot) error {
 	if s == nil || r == nil {
 		return nil
@@ -41,9 +42,9 @@ func (r *Result) Record(store *splitbrain.Store, s *model.Snapshot) error {
 	case len(unequal) > 0:
 		return store.MarkUnequal(s, unequal, r.whatDiffers(), r.Began)
 	case r.Proves(compared) && r.Resumed != nil:
-		return store.MarkSound(s, compared, r.Resumed.Began)
+		return store.MarkSound(s, compared, model.FlawUnequal, r.Resumed.Began)
 	case r.Proves(compared):
-		return store.MarkSound(s, compared, r.Began)
+		return store.MarkSound(s, compared, model.FlawUnequal, r.Began)
 	}
 	return nil
 }

@@ -39,6 +39,10 @@ type Diagnosis struct {
 	judged     []model.Finding // of the last snapshot that was judged to the end
 	panics     []model.Finding // of the latest snapshot, as drafts
 
+	earlier *Handover // of the process before, until it is known whether its group is still the same
+	resumed time.Time
+	held    map[model.FindingID]time.Time // the findings that it had confirmed, with their beginnings
+
 	episodes episodes
 	outlook  outlook
 	finders  map[string]*bottleneck.Finder // by the name of a linked cluster; "" is the home cluster
@@ -104,6 +108,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 // judge adds the findings of the rules, and the headline.
 func (d *Diagnosis) judge(s *model.Snapshot) {
 	d.setAccepted(s)
+	d.takeOver(s)
 	d.memory.Note(s)
 	d.past.Add(s)
 	d.standings.Note(s)
@@ -144,7 +149,7 @@ func (d *Diagnosis) runRules(v *rule.View, found map[model.FindingID]bool) {
 				return true
 			}
 		}
-		return false
+		return d.isHeld(rule, v.LinkedCluster)
 	}
 	for i := range d.rules {
 		r := &d.rules[i]
@@ -191,6 +196,10 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 		x = &trackedFinding{}
 		if x.Since = f.Since; x.Since.IsZero() {
 			x.Since = now
+		}
+		if since, held := d.held[f.ID()]; held {
+			x.Since, x.confirmed = since, true
+			delete(d.held, f.ID())
 		}
 		d.seen[f.ID()] = x
 	}

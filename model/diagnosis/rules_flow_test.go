@@ -33,7 +33,10 @@ type change func(second int, db1, db2, db3 *model.Node)
 
 // diagnosed runs the rules on the changed nodes for some seconds and returns the last snapshot.
 func diagnosed(rules []rule.Rule, seconds int, do change) *model.Snapshot {
-	d := newDiagnosis(rules)
+	return diagnosedBy(newDiagnosis(rules), seconds, do)
+}
+
+func diagnosedBy(d *Diagnosis, seconds int, do change) *model.Snapshot {
 	var s *model.Snapshot
 	for i := range seconds {
 		nodes := modeltest.Healthy(i)

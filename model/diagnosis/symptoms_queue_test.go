@@ -110,13 +110,48 @@ func TestASymptomThatLastsDoesNotBecomeAHabit(t *testing.T) {
 	}
 }
 
+// baselinesAfter returns what a process stores that has watched for some seconds.
+func baselinesAfter(seconds int, do change) []model.Baseline {
+	d := NewDiagnosis()
+	diagnosedBy(d, seconds, do)
+	return d.Baselines()
+}
+
+// restarted makes db2 a server that has counted as it does now for all of its 100 seconds.
+func restarted(second int, a, b, c *model.Node) {
+	lasted(100)(second, a, b, c)
+	counts := b.Sample.Counts
+	counts.Ever[model.CountStatements] = 100 * counts.Of[model.CountStatements]
+	b.Sample.Status.Uptime = model.N(100)
+}
+
+func TestARestartOfAServerMakesNoFaultAHabitAndNoHabitAFault(t *testing.T) {
+	cutting := counting(1, counted{model.CountLogins: 3, model.CountCut: 3})
+	for id, fault := range map[string]change{"statements-fail": upserting, "connections-cut": cutting} {
+		for want, before := range map[model.Level]change{
+			model.LevelWarning: together(counting(1, nil), lasted(3600)),
+			model.LevelNotice:  together(fault, lasted(3600)),
+		} {
+			stored := baselinesAfter(5, before)
+			s := diagnosed(Rules(), 20, together(fault, restarted, func(_ int, _, b, _ *model.Node) {
+				isOthers := func(one model.Baseline) bool { return one.Node != b.ID }
+				b.Found.Baselines = slices.DeleteFunc(slices.Clone(stored), isOthers)
+			}))
+			if f := findingOf(s, id); f == nil || f.Level != want {
+				t.Errorf("want %s as a %v, got %q with %+v", id, want, ids(s), stored)
+			}
+		}
+	}
+}
+
 func TestAProcessThatStartsLateGoesByTheStoredBaseline(t *testing.T) {
 	cutting := counting(1, counted{model.CountLogins: 3, model.CountCut: 3})
 	for id, fault := range map[string]change{"statements-fail": upserting, "connections-cut": cutting} {
-		stored := findingOf(diagnosed(Rules(), 20, together(fault, lasted(60))), id).Blame.Baselines
+		stored := baselinesAfter(20, together(fault, lasted(60)))
 		for age, want := range map[time.Duration]model.Level{0: model.LevelWarning, 2 * time.Hour: model.LevelNotice} {
 			handed := slices.Clone(stored)
-			handed[0].Exceeded = handed[0].Exceeded.Add(-age)
+			handed = slices.DeleteFunc(handed, func(b model.Baseline) bool { return b.Kind != model.BaselineFrozen })
+			handed[0].At = handed[0].At.Add(-age)
 			s := diagnosed(Rules(), 20, together(fault, lasted(3600), func(_ int, _, b, _ *model.Node) {
 				b.Found.Baselines = handed
 			}))

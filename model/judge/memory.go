@@ -11,15 +11,18 @@ import (
 
 // Memory is what takes more than one snapshot to see. The zero value has seen nothing. It is not safe for concurrent use.
 type Memory struct {
-	views []view // the last Primary views, oldest first
+	views []view      // the last Primary views, oldest first
+	last  primaryView // the newest of them
 	split *model.Parting
 	nodes map[string]*past // by ID
+	// outvoted has the IDs of the nodes that the others were seen to lose with their quorum intact.
+	outvoted    map[string]bool
+	earlierLags map[string]savedLag // of the process before, by ID
 }
 
 type past struct {
-	backlog  backlog
-	wrote    time.Time // when write-sets of its own were last seen
-	outvoted bool
+	backlog backlog
+	wrote   time.Time // when write-sets of its own were last seen
 }
 
 // view has the weights of a Primary Component's members, by node ID.
@@ -41,12 +44,13 @@ func (m *Memory) Note(s *model.Snapshot) {
 		m.noteView(r)
 	}
 	for _, n := range r.nodes {
-		past := m.nodes[n.ID]
 		if n.side == nil {
-			past.backlog = backlog{}
+			m.nodes[n.ID].backlog = backlog{}
 		}
-		past.outvoted = past.outvoted && !slices.ContainsFunc(r.sides, func(s *side) bool { return s.lists(n) })
-		n.Found.Outvoted = past.outvoted
+		if slices.ContainsFunc(r.sides, func(s *side) bool { return s.lists(n) }) {
+			delete(m.outvoted, n.ID)
+		}
+		n.Found.Outvoted = m.outvoted[n.ID]
 	}
 	for _, side := range r.sides {
 		leader := slices.MaxFunc(side.nodes, func(a, b *node) int {
@@ -66,6 +70,11 @@ func (m *Memory) track(nodes []*model.Node) {
 			pasts[n.ID] = new(past)
 		}
 	}
+	for id := range m.nodes {
+		if pasts[id] == nil {
+			delete(m.outvoted, id)
+		}
+	}
 	m.nodes = pasts
 }
 
@@ -76,6 +85,11 @@ func (m *Memory) noteView(r *Ruling) {
 			v[n.ID] = Weight(n.Node)
 		}
 	}
+	m.addView(v)
+	m.last = primaryViewOf(r.kept)
+}
+
+func (m *Memory) addView(v view) {
 	if len(m.views) > 0 {
 		m.noteOutvoted(m.views[len(m.views)-1], v)
 	}
@@ -96,10 +110,17 @@ func (m *Memory) noteOutvoted(before, now view) {
 		return
 	}
 	for id := range before {
-		if _, stays := now[id]; !stays && m.nodes[id] != nil {
-			m.nodes[id].outvoted = true
+		if _, stays := now[id]; !stays {
+			m.setOutvoted(id)
 		}
 	}
+}
+
+func (m *Memory) setOutvoted(id string) {
+	if m.outvoted == nil {
+		m.outvoted = map[string]bool{}
+	}
+	m.outvoted[id] = true
 }
 
 func (m *Memory) noteLag(s *side, leader *node) {
@@ -109,6 +130,9 @@ func (m *Memory) noteLag(s *side, leader *node) {
 	}
 	for _, n := range s.nodes {
 		backlog := &m.nodes[n.ID].backlog
+		if backlog.at.IsZero() {
+			*backlog = m.resumedBacklog(n)
+		}
 		paceIsDue := backlog.at.IsZero() && leader.Rates.Interval == 0
 		if model.Seqno(n.Status().LastCommitted).Known && !paceIsDue {
 			n.Behind = backlog.next(n.Node, leader.Node, pace).Truncate(time.Second)

@@ -75,6 +75,10 @@ func equalTarget(
 		names[i] = s.Node(id).Name
 	}
 	w.Print("If the rows of " + strings.Join(names, ", ") + " are not the same, they stay different, and you will not be warned again.")
+	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Flaw(model.FlawDamaged) != nil }) {
+		w.Print("This also ends the warning of damage. Equal rows do not show that an index is sound: " +
+			"go on only if CHECK TABLE says OK on that node.")
+	}
 	safe.Go(w.ReadInput)
 	name := w.Runner.Options.Session.Cluster
 	for {

@@ -75,7 +75,8 @@ func runServe(
 	if err != nil {
 		return usage("%v", err)
 	}
-	o.Log, o.Memory.Path, o.Apart = std.out, sessions.state().clusterFile("writer-", t), sessions.state().partings
+	o.Log = std.out
+	keepState(&o.Options, sessions.state(), t)
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
 	on := sessions.watchingSession(std, t)
 	col := on.Collector
@@ -90,6 +91,11 @@ func runServe(
 	serve.New(o.Options).Run(ctx, col.Snapshots())
 	<-done
 	return nil
+}
+
+// keepState gives serve its files.
+func keepState(o *serve.Options, state stateDir, t *config.Target) {
+	o.Memory.Path, o.Apart = state.clusterFile("writer-", t), state.partings
 }
 
 // clusterFile returns the path of a cluster's file in the state directory, or "".

@@ -3,6 +3,8 @@ package cli
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"hash/crc32"
 	"maps"
 	"slices"
 	"time"
@@ -13,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/balancer"
+	"github.com/galeratop/galeratop/collector/handover"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/collector/source"
@@ -70,6 +73,9 @@ func (b sessionBuilder) newSession(
 	}
 	if hosts.Known() && reads >= readsResources {
 		o.Resources = hosts.Resources
+	}
+	if reads != readsAll { // it would hand over less than it has got
+		o.Handover = nil
 	}
 	state := b.state()
 	o.Sources = append(sourcesOf(&hosts, &o, state, reads), o.Sources...)
@@ -141,6 +147,7 @@ func (b sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts
 			source.Backups(backups.Read, t.BackupMaxAge), source.Journal(b.state().unfinishedIndex, b.state().desyncs),
 		},
 		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
+		Handover: handover.New(b.state().clusterFile("handover-"+wayTo(t), t)),
 	}
 	if t.Site != nil {
 		o.Resolve = t.Site.Resolve
@@ -149,6 +156,18 @@ func (b sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members
 	}
 	return o
+}
+
+// wayTo tells apart the clusters that have no name, and the same addresses behind different bastions or in Kubernetes.
+func wayTo(t *config.Target) string {
+	way := t.Via
+	if t.Kube != nil {
+		way += t.Kube.String()
+	}
+	if t.Cluster != "" || way == "" {
+		return ""
+	}
+	return fmt.Sprintf("%08x-", crc32.ChecksumIEEE([]byte(way)))
 }
 
 // start polls until stop is called. Once it has returned, that outlives any signal: a process that ends may still have

@@ -86,7 +86,7 @@ func runWatch(
 					return err
 				}
 			}
-			if w.printed != nil { // until the first verdict, nodes are still being discovered
+			if w.hasFoundAll() {
 				hook.Compare(s, v.cluster)
 			}
 		}
@@ -136,6 +136,11 @@ type debouncer struct {
 	listed  bool                // the subject of that verdict was a member
 	pending *collector.Settling // confirms a different verdict; nil while the printed one holds
 	since   time.Time
+}
+
+// hasFoundAll reports whether the first discovery of the nodes is over.
+func (w *debouncer) hasFoundAll() bool {
+	return w.printed != nil || (w.pending != nil && w.pending.HasFoundAll())
 }
 
 // changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.

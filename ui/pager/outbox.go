@@ -6,14 +6,6 @@ import (
 	"time"
 )
 
-// Stored is what a watcher keeps for the next one, as JSON.
-type Stored struct {
-	Firing []Problem `json:"firing"`
-	Unsent []Message `json:"unsent"`
-	// Stops has the nodes in a planned stop, by their IDs, with the time for which each has been away.
-	Stops map[string]time.Duration `json:"stops_ns,omitempty"`
-}
-
 // Outbox keeps messages until they are delivered. It is safe for concurrent use, but only one goroutine may deliver.
 type Outbox struct {
 	mutex    sync.Mutex
@@ -26,15 +18,11 @@ func NewOutbox(left Stored) *Outbox { return &Outbox{stored: left} }
 
 // Add takes the messages that a tracker has just returned, and its state.
 func (o *Outbox) Add(messages []Message, t *Tracker) {
-	stops := map[string]time.Duration{}
-	for id, m := range t.stops {
-		if m.planned && m.back == 0 {
-			stops[id] = m.away
-		}
-	}
+	next := t.Save()
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	o.stored = Stored{t.Firing(), slices.Concat(o.stored.Unsent, messages), stops}
+	next.Unsent = slices.Concat(o.stored.Unsent, messages)
+	o.stored = next
 }
 
 // Stored returns its content, which is never changed afterwards.

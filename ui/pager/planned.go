@@ -20,6 +20,7 @@ type member struct {
 	away    time.Duration // since its stop, without the time in which it is seen to make progress
 	back    time.Duration // since it is Synced again
 	planned bool
+	resumed bool // from an earlier process, and not seen since
 	// leftInWindow is true once it has left the group in a window, and closed is for how long it has since been a
 	// member again that takes no clients.
 	leftInWindow bool
@@ -51,10 +52,14 @@ func (p *plannedStops) update(s *model.Snapshot, elapsed, limit time.Duration) {
 
 func (m *member) follow(s *model.Snapshot, n *model.Node, elapsed time.Duration) {
 	receives := slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })
+	if m.resumed && n.Found.Stopped.IsZero() && !judge.IsMember(n) { // the diagnosis may not know of its stop
+		m.stopped = time.Time{}
+	}
+	m.resumed = false
 	switch {
 	case !n.Found.Stopped.Equal(m.stopped):
 		m.stopped, m.back = n.Found.Stopped, 0
-		m.planned = !m.stopped.IsZero()
+		m.planned = !m.stopped.IsZero() && (m.planned || !n.Synced())
 	case n.Synced():
 		m.away, m.back = 0, m.back+elapsed
 	case !receives && !progress.Explains(n):

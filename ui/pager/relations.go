@@ -42,7 +42,7 @@ func isUrgent(s *model.Snapshot, f *model.Finding) bool {
 
 // onlySomeAreOut reports whether a finding is about a member outside a safe quorum, which a blip brings about too.
 func onlySomeAreOut(s *model.Snapshot, f *model.Finding) bool {
-	isOut := func(id string) bool { return s.Node(id) != nil && !s.Node(id).Status().InPrimary() }
+	isOut := func(id string) bool { return s.Node(id) != nil && s.Node(id).Up() && !s.Node(id).Status().InPrimary() }
 	return quorumIsSafe(s) && slices.ContainsFunc(f.Nodes, isOut)
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/privacy"
 )
 
 var pageRetries = backoff.Range{First: time.Second, Last: 30 * time.Second}
@@ -32,22 +31,10 @@ func newPager(hook *Hook, path string) *pageSender {
 		hook.warnf("%v; paging goes on, but without what an earlier watcher has stored", err)
 		p.warned = true
 	}
-	maskStored(hook.values, &left)
+	left.Mask(hook.values) // a release that did not mask may have written it
 	p.tracker.Resume(left)
 	p.outbox = NewOutbox(left)
 	return p
-}
-
-// maskStored masks the pages in a file, which a release that did not mask them may have written.
-func maskStored(values *privacy.Redactor, left *Stored) {
-	for i := range left.Firing {
-		p := &left.Firing[i]
-		p.Finding, p.Latest = values.Finding(&p.Finding), values.Finding(&p.Latest)
-	}
-	for i := range left.Unsent {
-		m := &left.Unsent[i]
-		m.Problem.Finding, m.Headline = values.Finding(&m.Problem.Finding), values.Sentence(m.Headline)
-	}
 }
 
 func signalOnce(c chan struct{}) {

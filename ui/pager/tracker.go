@@ -14,6 +14,8 @@ import (
 const (
 	// briefGap is the longest time without a finding that still counts as one stretch of trouble.
 	briefGap = 10 * time.Second
+	// restartGap is the same across a restart of galeratop, whose time then counts as trouble too.
+	restartGap = 20 * time.Second
 	// changeTime is for how long a problem can change its finding. After that, a new finding is a new problem.
 	changeTime = 10 * time.Minute
 	// spellMemory is for how long a spell of trouble counts towards the next.
@@ -31,30 +33,27 @@ type Tracker struct {
 type tracked struct {
 	Problem
 	firing  bool
-	held    bool          // back by another, so its spells do not count towards the next
-	present bool          // in this snapshot
-	spells  []spell       // while it is pending
-	calm    time.Duration // since it was last present, as far as the cluster was seen
-	// critical is how long it has been critical, and lastCritical when.
-	critical     time.Duration
-	lastCritical time.Time
+	held    bool    // back by another, so its spells do not count towards the next
+	present bool    // in this snapshot
+	resumed bool    // an earlier process saw it to its end, and this one has not yet
+	spells  []spell // while it is pending
+	Clocks
 }
 
-// spell is one stretch of trouble.
+// Clocks are the times that decide when a problem worsens and ends. Their JSON form is stored.
+type Clocks struct {
+	// Calm is the time since it was last present, as far as the cluster was seen.
+	Calm time.Duration `json:"calm_ns"`
+	// Critical is how long it has been critical, and LastCritical when.
+	Critical     time.Duration `json:"critical_ns"`
+	LastCritical time.Time     `json:"last_critical"`
+}
+
+// spell is one stretch of trouble. Its JSON form is stored.
 type spell struct {
-	began, ended time.Time
-	lasted       time.Duration
-}
-
-// Resume takes over what an earlier tracker has left.
-func (t *Tracker) Resume(left Stored) {
-	for _, p := range left.Firing {
-		t.problems = append(t.problems, &tracked{Problem: p, firing: true, lastCritical: p.Last})
-	}
-	t.stops = plannedStops{}
-	for id, away := range left.Stops {
-		t.stops[id] = &member{planned: true, away: away}
-	}
+	Began  time.Time     `json:"began"`
+	Ended  time.Time     `json:"ended"`
+	Lasted time.Duration `json:"lasted_ns"`
 }
 
 // Firing returns the problems that fire, the oldest first.
@@ -92,7 +91,7 @@ func (t *Tracker) Next(s *model.Snapshot, policy Policy) (messages []Message) {
 		case !seen, hidesNodesOf(s, &p.Latest):
 			return false
 		}
-		if p.calm += elapsed; p.calm < policy.Quiet {
+		if p.Calm += elapsed; p.Calm < policy.Quiet {
 			return false
 		}
 		tell(Ended, p)
@@ -174,21 +173,30 @@ func (p *tracked) take(s *model.Snapshot, f *model.Finding) {
 
 // note adds the time since the last snapshot to a problem that is present.
 func (p *tracked) note(now time.Time, elapsed time.Duration) {
+	critical := elapsed
+	wentOn := now.Sub(p.Last) <= restartGap || !p.Latest.Since.After(p.Last)
+	if p.resumed && wentOn {
+		elapsed = max(now.Sub(p.Last), 0)
+		if p.LastCritical.Equal(p.Last) {
+			critical = elapsed
+		}
+	}
+	p.resumed = false
 	if p.Latest.Level == model.LevelCritical {
-		p.critical, p.lastCritical = p.critical+elapsed, now
+		p.Critical, p.LastCritical = p.Critical+critical, now
 	}
 	isNew := len(p.spells) == 0 || now.Sub(p.Last) > max(briefGap, elapsed)
-	p.Last, p.calm = now, 0
+	p.Last, p.Calm = now, 0
 	if p.firing {
 		return
 	}
 	if isNew {
-		p.spells = append(p.spells, spell{began: now})
+		p.spells = append(p.spells, spell{Began: now})
 	}
 	last := &p.spells[len(p.spells)-1]
-	last.ended, last.lasted = now, last.lasted+elapsed
-	p.spells = slices.DeleteFunc(p.spells, func(x spell) bool { return now.Sub(x.ended) > spellMemory })
-	p.First = p.spells[0].began
+	last.Ended, last.Lasted = now, last.Lasted+elapsed
+	p.spells = slices.DeleteFunc(p.spells, func(x spell) bool { return now.Sub(x.Ended) > spellMemory })
+	p.First = p.spells[0].Began
 }
 
 // hasLasted reports whether a pending problem has lasted long enough in all, or half as long in three spells.
@@ -196,7 +204,7 @@ func (p *tracked) hasLasted(after time.Duration) bool {
 	const often = 3
 	var all time.Duration
 	for _, x := range p.spells {
-		all += x.lasted
+		all += x.Lasted
 	}
 	return all >= after || (len(p.spells) >= often && all >= after/2)
 }
@@ -209,8 +217,8 @@ func (p *tracked) mayBeBlip(after time.Duration) bool {
 // judge returns the change of a problem that is present, or "".
 func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
 	urgent := isUrgent(s, &p.Latest) && !p.mayBeBlip(policy.After)
-	if p.Latest.Level < model.LevelCritical && s.At.Sub(p.lastCritical) >= max(policy.Quiet, briefGap) {
-		p.critical = 0
+	if p.Latest.Level < model.LevelCritical && s.At.Sub(p.LastCritical) >= max(policy.Quiet, briefGap) {
+		p.Critical = 0
 		if p.Finding.Level == model.LevelCritical { // so that it is told if it worsens again
 			p.Finding = p.Latest
 		}
@@ -221,7 +229,7 @@ func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
 	case !p.firing && (urgent || p.hasLasted(policy.After)):
 		p.Key, p.Finding, p.firing, p.spells = t.freeKey(&p.Latest), p.Latest, true, nil
 		return Began
-	case p.firing && p.Latest.Level > p.Finding.Level && (urgent || p.critical >= policy.After):
+	case p.firing && p.Latest.Level > p.Finding.Level && (urgent || p.Critical >= policy.After):
 		p.Finding = p.Latest
 		p.Worsenings++
 		return Worsened
@@ -232,7 +240,7 @@ func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
 // holdsBack reports whether a pending problem follows from absences that are paged already. That includes their quiet
 // time, in which the nodes come back one by one.
 func (t *Tracker) holdsBack(s *model.Snapshot, pending *tracked) bool {
-	began := pending.spells[len(pending.spells)-1].began
+	began := pending.spells[len(pending.spells)-1].Began
 	var pagedNodes []string
 	for _, p := range t.problems {
 		if p.firing && began.Sub(p.Last) <= briefGap && !isWorse(s, &pending.Latest, &p.Problem) {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/galeratop/galeratop/model/privacy"
 )
 
 // filesEvery is how often the disable files are looked for.
@@ -30,9 +32,10 @@ func (s *Server) tendFiles(ctx context.Context) {
 		case <-ticker.C:
 			s.readDisabled()
 		}
-		if e := s.elected.Load(); e != nil && *e != stored && s.Memory.Path != "" {
-			stored = *e
-			_, err := s.Memory.Update(func(old *Election) bool { *old = stored; return true })
+		if next := s.learnt.Load(); next != nil && s.Memory.Path != "" && (last || next.differs(&stored)) {
+			stored = *next
+			stored.Incidents.Mask(privacy.NewValueRedactor())
+			_, err := s.Memory.Update(func(old *Stored) bool { *old = stored; return true })
 			s.complain("write", "the writer will not be remembered after a restart", err)
 		}
 	}

@@ -40,6 +40,7 @@ type checker struct {
 	pasts   map[string]*past // by node ID
 	writer  Election
 	elected bool // the writer was chosen by this process, not read from its file
+	current bool // that file was written a moment ago, so that no other instance has moved on since
 }
 
 // round is the work on one snapshot.

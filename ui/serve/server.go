@@ -26,9 +26,9 @@ const (
 type Options struct {
 	Policy
 	Ports       []Port
-	DisableFile string                   // "" for none
-	Memory      statefile.File[Election] // the zero value stores nothing
-	Apart       *splitbrain.Store        // is told which side a person has chosen by disable files; may be nil
+	DisableFile string                 // "" for none
+	Memory      statefile.File[Stored] // the zero value stores nothing
+	Apart       *splitbrain.Store      // is told which side a person has chosen by disable files; may be nil
 	Log         io.Writer
 	// Paging returns the times of incidents, as they are now. If nil, the default applies.
 	Paging func() pager.Policy
@@ -43,13 +43,13 @@ type Server struct {
 	crowd    crowd
 	table    atomic.Pointer[table]
 	disabled atomic.Pointer[[]string] // names
-	elected  atomic.Pointer[Election]
-	stored   chan Election // what the file had at the start; closed after the last write
+	learnt   atomic.Pointer[Stored]
+	stored   chan Stored // what the file had at the start; closed after the last write
 }
 
 // New returns a server that is idle until Run.
 func New(o Options) *Server {
-	s := &Server{Options: o, checker: checker{Policy: o.Policy}, log: newLogger(), stored: make(chan Election, 1)}
+	s := &Server{Options: o, checker: checker{Policy: o.Policy}, log: newLogger(), stored: make(chan Stored, 1)}
 	s.disabled.Store(new([]string))
 	return s
 }
@@ -69,7 +69,7 @@ func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 	}()
 	safe.Go(func() { s.log.run(ctx, s.Log) })
 	safe.Go(func() { s.tendFiles(ctx) })
-	s.checker.writer = s.awaitFiles()
+	s.resume(s.awaitFiles())
 	latest := firstPicture(ctx, snapshots)
 	if latest == nil {
 		return
@@ -94,12 +94,12 @@ func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 }
 
 // awaitFiles waits a moment for the files to be read at the start, or written at the end.
-func (s *Server) awaitFiles() Election {
+func (s *Server) awaitFiles() Stored {
 	select {
 	case e := <-s.stored:
 		return e
 	case <-time.After(fileWait):
-		return Election{}
+		return Stored{}
 	}
 }
 
@@ -161,7 +161,7 @@ func (s *Server) publish(snapshot *model.Snapshot) {
 	if len(h.disabled) > 0 && s.Apart != nil {
 		s.Apart.Disabled(snapshot, h.disabled)
 	}
-	s.elected.Store(new(s.checker.writer))
+	s.learnt.Store(s.save(now))
 }
 
 func (s *Server) find(path string) *answer {

@@ -190,6 +190,27 @@ func TestAfterARestartTheMinorityStaysOutWhileTheMajorityIsOutOfSight(t *testing
 	v.look().expect(t, "db1") // the choice outlasts its files
 }
 
+func TestAfterARestartTheLastNodePassesUnlessTheOthersMayHaveBeenBack(t *testing.T) {
+	for wereBack, want := range map[bool]judge.Reason{false: judge.Synced, true: judge.OutOfSight} {
+		w := newWorld(3)
+		v := w.watch()
+		for _, stay := range [][]string{{"db1", "db2"}, {"db1"}} {
+			w.pass(10, v)
+			w.servers[len(stay)].running = false
+			w.form(true, stay...)
+		}
+		w.pass(10, v)
+		v.broken["db2"], v.broken["db3"] = model.FailTimeout, model.FailTimeout
+		w.pass(3600)
+		if wereBack {
+			w.form(true, w.names()...)
+			w.form(true, "db1")
+		}
+		v.restart()
+		v.look().expectState(t, "db1", want)
+	}
+}
+
 func TestAfterAMergeTheSideThatHasLostStillNeedsAPersonsChoice(t *testing.T) {
 	w, v := splitWorld()
 	w.pass(4, v)

@@ -15,7 +15,7 @@ func TestAnOldChoiceOfAWriterOpensWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The checkout may be writable by a group, and such state is refused.
-	file := statefile.File[Election]{Path: filepath.Join(t.TempDir(), "writer.json")}
+	file := statefile.File[Stored]{Path: filepath.Join(t.TempDir(), "writer.json")}
 	if err := os.WriteFile(file.Path, text, 0o600); err != nil {
 		t.Fatal(err)
 	}

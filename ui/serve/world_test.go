@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -110,6 +111,7 @@ func (w *world) sample(s *server) *model.Node {
 		}
 		n.Sample.Status.ConfID, n.Sample.Status.ClusterWeight = model.N(s.viewID), model.N(weight)
 	}
+	n.Sample.Status.GcommUUID = fmt.Sprint(s.name, s.started.Unix())
 	modeltest.WithWeight(n, strconv.FormatInt(s.weight, 10))
 	for name, value := range s.variables {
 		modeltest.Set(n, name, value)
@@ -151,7 +153,7 @@ func (w *world) watch() *watcher {
 
 func (v *watcher) look() *watcher {
 	w := v.world
-	v.snapshot = &model.Snapshot{At: w.now, Interval: time.Second}
+	v.snapshot = &model.Snapshot{At: w.now, Interval: time.Second, MembersFound: true}
 	for _, s := range w.servers {
 		n, kind := w.sample(s), v.broken[s.name]
 		if !s.running && kind != model.FailTimeout {
@@ -176,7 +178,9 @@ func (v *watcher) look() *watcher {
 
 // restart forgets all that is not stored.
 func (v *watcher) restart() {
+	earlier := v.diagnosis.Handover(cmp.Or(v.snapshot, &model.Snapshot{}).At)
 	v.checker, v.diagnosis = checker{Policy: v.Policy, writer: v.writer}, diagnosis.NewDiagnosis()
+	v.diagnosis.Resume(earlier, v.world.now)
 	clear(v.samples)
 }
 

@@ -42,7 +42,7 @@ func (r *round) elect() *node {
 			continue
 		}
 		n.past.busySince = cmp.Or(n.past.busySince, r.now)
-		if !r.elected || r.now.Sub(n.past.busySince) >= followAfter {
+		if isNew := !r.elected && !r.current; isNew || r.now.Sub(n.past.busySince) >= followAfter {
 			busy = append(busy, n)
 		}
 	}

@@ -52,7 +52,7 @@ func (c *Site) Sources() []source.Source {
 		c.origins(),
 		c.procedures(),
 		c.storedRows(),
-	}, c.baselines(), c.Work())
+	}, c.Work())
 }
 
 const (

@@ -39,11 +39,20 @@ func findNextStart(s *setting, v *rule.View) []model.Finding {
 			continue
 		}
 		address, _ := n.Running(addressName)
+		if settings.IsBootstrapAddress(address) && !hasReadOrigin(n, address) {
+			v.Want(n, model.SubjectSettings)
+		}
 		f := judged.finding(n, addressName, address)
 		f.Level, f.Kind, f.Evidence = judged.level, judged.kind, append(f.Evidence, startEvidence(n)...)
 		out = append(out, f)
 	}
 	return out
+}
+
+// hasReadOrigin reports whether the settings were asked for since a node has its present address.
+func hasReadOrigin(n *model.Node, address string) bool {
+	read := n.Sample.Slow.Settings
+	return read != nil && (read.Error != "" || read.Rows[addressName].Value == address)
 }
 
 // nextStart adapts s, which blames the option file, to what is known of a node. is says whether there is anything to report.

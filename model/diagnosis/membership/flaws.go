@@ -56,7 +56,8 @@ func damaged(_ *rule.View, n *model.Node) *model.Finding {
 		Do: []string{
 			"Follow galeratop recover: it keeps a copy, and rebuilds " + n.Name + " from a node that is sound. " +
 				"If none is, restore a backup.",
-			"If you have repaired the table, run galeratop verify: this warning ends once it has read all rows.",
+			"If you have repaired the table, and CHECK TABLE says OK on " + n.Name +
+				", confirm that with galeratop equal, which ends this warning.",
 		},
 		Evidence: []model.Evidence{rule.Reported(n, "error log", line)},
 	}

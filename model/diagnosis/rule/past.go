@@ -55,7 +55,8 @@ type NodePast struct {
 	sent        float64         // bytes of write-sets per second, smoothed
 	answers     []time.Duration // how long its last samples took
 	leave       leave
-	inside      bool // it was in a Primary Component, by its own status or the group's
+	away        time.Time // since when a node that has answered does not; zero while it does
+	inside      bool      // it was in a Primary Component, by its own status or the group's
 }
 
 const (
@@ -92,10 +93,13 @@ func (p *Past) Add(s *model.Snapshot) {
 		p.steady, p.shape = 1, shape
 	}
 	for _, n := range s.Nodes {
+		past := p.Node(n.ID)
 		if n.Up() {
-			past := p.Node(n.ID)
+			past.away = time.Time{}
 			past.update(n, s.At)
 			past.Work.update(n.Sample, p.states)
+		} else if n.Sample != nil {
+			past.away = n.Since
 		}
 	}
 	p.Arbitration.update(p, s)

@@ -8,16 +8,19 @@ import (
 	"github.com/galeratop/galeratop/model/settings"
 )
 
-// Arbitration tracks the number of arbitrators over time.
+// Arbitration tracks the number of arbitrators over time. Its JSON form is stored.
 type Arbitration struct {
-	Most    int       // highest stable count
-	Now     int       // members without an address in the last Primary view, capped at Most
-	view    int64     // conf_id of the last view with Most arbitrators
-	Seen    time.Time // when that view was last seen
-	rounds  int       // consecutive snapshots with more than Most
-	Stalled time.Duration
-	Lost    bool // commits stalled for about evs.suspect_timeout before the first one left
+	Most    int           `json:"most"` // highest stable count
+	Now     int           `json:"now"`  // members without an address in the last Primary view, capped at Most
+	view    int64         // conf_id of the last view with Most arbitrators
+	Seen    time.Time     `json:"seen"` // when that view was last seen
+	rounds  int           // consecutive snapshots with more than Most
+	Stalled time.Duration `json:"stalled_ns"`
+	Lost    bool          `json:"lost"` // commits stalled for about evs.suspect_timeout before the first one left
 }
+
+// arbitratorMissedFor is how long one that has left is reported, as long as a member is.
+const arbitratorMissedFor = 30 * 24 * time.Hour
 
 // arbitratorRounds is how many snapshots confirm a new arbitrator: a joining server briefly has no address either.
 const arbitratorRounds = 3
@@ -35,6 +38,9 @@ func (a *Arbitration) update(p *Past, s *model.Snapshot) {
 		a.Most = c.Arbitrators
 	}
 	a.rounds = 0
+	if !a.Seen.IsZero() && s.At.Sub(a.Seen) > arbitratorMissedFor {
+		a.Most = a.Now
+	}
 	if known := len(s.ArbitratorHosts); known > a.Most {
 		a.Most, a.Seen = known, time.Time{}
 	}

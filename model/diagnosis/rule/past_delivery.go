@@ -88,6 +88,9 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 			past.inside = false // it has no group to leave, and nobody lists it when it misses a tick
 			continue
 		}
+		if n.Connecting() {
+			continue
+		}
 		inside := judge.Locate(s, n).IsMember()
 		if past.inside && !inside && primary {
 			past.Drops = append(past.Drops, s.At)

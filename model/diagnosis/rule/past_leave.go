@@ -23,8 +23,13 @@ func (p *Past) updateLeaves(s *model.Snapshot) {
 	commits := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Synced() && n.Rates.Committed.V > 0 })
 	// If no Primary node is left, all stop being members at once, also in a crash.
 	witnessed := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
+	tooEarly := !witnessed && slices.ContainsFunc(s.Nodes, (*model.Node).Connecting)
 	for _, n := range s.Nodes {
 		l, isMember := &p.Node(n.ID).leave, judge.Locate(s, n).IsMember()
+		if !isMember && (tooEarly || n.Connecting()) {
+			n.Found.Stopped, n.Found.Stops = l.stopped, len(l.stops)
+			continue
+		}
 		if l.listed && !isMember {
 			l.stopped = time.Time{}
 			if l.joined && witnessed && !hangs(n) && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {

@@ -25,22 +25,24 @@ type Usual struct {
 	turn    int
 }
 
+// period is some seconds of it. Its JSON form is stored.
 type period struct {
-	from, to  time.Time
-	glimpses  int
-	sightings int     // threads that were seen at work
-	rest      float64 // no statement that was left out had more
-	forms     []formSightings
+	From      time.Time       `json:"from"`
+	To        time.Time       `json:"to"`
+	Glimpses  int             `json:"glimpses"`
+	Sightings int             `json:"sightings"` // threads that were seen at work
+	Rest      float64         `json:"rest"`      // no statement that was left out had more
+	Forms     []formSightings `json:"forms"`
 }
 
 type formSightings struct {
-	form  string
-	count float64
+	Form  string  `json:"form"`
+	Count float64 `json:"count"`
 }
 
 func (u *Usual) update(p *Past, s *model.Snapshot) {
-	if u.open.from.IsZero() {
-		u.open.from = s.At
+	if u.open.From.IsZero() {
+		u.open.From = s.At
 	}
 	turns := max((len(s.Nodes)+nodesAtOnce-1)/nodesAtOnce, 1)
 	for i := u.turn; i < len(s.Nodes); i += turns {
@@ -50,38 +52,38 @@ func (u *Usual) update(p *Past, s *model.Snapshot) {
 			}
 		}
 	}
-	if u.turn = (u.turn + 1) % turns; u.turn == 0 && s.At.Sub(u.open.from) >= periodLength {
+	if u.turn = (u.turn + 1) % turns; u.turn == 0 && s.At.Sub(u.open.From) >= periodLength {
 		u.close(s.At)
 	}
 }
 
 func (p *period) add(g *Glimpse) {
-	p.glimpses++
-	p.sightings += g.Working
+	p.Glimpses++
+	p.Sightings += g.Working
 	for i := range g.some {
 		form, count := g.some[i].normal(), float64(g.Working)/float64(len(g.some))
-		switch at := slices.IndexFunc(p.forms, func(f formSightings) bool { return f.form == form }); {
+		switch at := slices.IndexFunc(p.Forms, func(f formSightings) bool { return f.Form == form }); {
 		case at >= 0:
-			p.forms[at].count += count
-		case len(p.forms) < formsOpen:
-			p.forms = append(p.forms, formSightings{form, count})
+			p.Forms[at].Count += count
+		case len(p.Forms) < formsOpen:
+			p.Forms = append(p.Forms, formSightings{form, count})
 		default:
-			p.rest += count
+			p.Rest += count
 		}
 	}
 }
 
 func (u *Usual) close(now time.Time) {
 	p := u.open
-	u.open = period{from: now}
-	if p.glimpses == 0 {
+	u.open = period{From: now}
+	if p.Glimpses == 0 {
 		return
 	}
-	if len(p.forms) > formsKept {
-		slices.SortStableFunc(p.forms, func(a, b formSightings) int { return cmp.Compare(b.count, a.count) })
-		p.rest, p.forms = p.rest+p.forms[formsKept].count, slices.Clone(p.forms[:formsKept])
+	if len(p.Forms) > formsKept {
+		slices.SortStableFunc(p.Forms, func(a, b formSightings) int { return cmp.Compare(b.Count, a.Count) })
+		p.Rest, p.Forms = p.Rest+p.Forms[formsKept].Count, slices.Clone(p.Forms[:formsKept])
 	}
-	p.to = now
+	p.To = now
 	if u.periods = append(u.periods, p); len(u.periods) > periodsKept {
 		u.periods = slices.Delete(u.periods, 0, 1)
 	}
@@ -89,12 +91,12 @@ func (u *Usual) close(now time.Time) {
 
 // count returns at most how often a statement was seen.
 func (p *period) count(form string) (count float64) {
-	for _, f := range p.forms {
-		if SameForm(f.form, form) {
-			count += f.count
+	for _, f := range p.Forms {
+		if SameForm(f.Form, form) {
+			count += f.Count
 		}
 	}
-	return max(count, p.rest)
+	return max(count, p.Rest)
 }
 
 // Earlier is the cluster's load from the oldest that is remembered until a statement rose.
@@ -112,19 +114,19 @@ func (u *Usual) Before(form string, part float64) (e Earlier) {
 		return e
 	}
 	now := &u.periods[len(u.periods)-1]
-	limit := part * now.count(form) / float64(now.glimpses)
+	limit := part * now.count(form) / float64(now.Glimpses)
 	count, glimpses := 0.0, 0
 	for i := range u.periods {
 		p := &u.periods[i]
-		if p.count(form)/float64(p.glimpses) >= limit {
+		if p.count(form)/float64(p.Glimpses) >= limit {
 			break
 		}
-		e.From, e.Until, e.Sightings = u.periods[0].from, p.to, e.Sightings+p.sightings
-		count, glimpses = count+p.count(form), glimpses+p.glimpses
+		e.From, e.Until, e.Sightings = u.periods[0].From, p.To, e.Sightings+p.Sightings
+		count, glimpses = count+p.count(form), glimpses+p.Glimpses
 	}
 	if e.Sightings > 0 {
 		e.Share = count / float64(e.Sightings)
-		e.Growth = float64(now.sightings) / float64(now.glimpses) / (float64(e.Sightings) / float64(glimpses))
+		e.Growth = float64(now.Sightings) / float64(now.Glimpses) / (float64(e.Sightings) / float64(glimpses))
 	}
 	return e
 }

@@ -90,6 +90,9 @@ func (v *View) missingSince(n *model.Node) time.Time {
 	if n.Sample != nil {
 		return n.Since
 	}
+	if away := v.Past.Node(n.ID).away; !away.IsZero() { // as an earlier process has seen
+		return away
+	}
 	changed := v.lastViewChange()
 	switch {
 	case n.NamedOnly() && v.At.Sub(changed) > recentViewChange:

@@ -23,6 +23,8 @@ func findCutConnections(v *rule.View) []model.Finding {
 	}
 	var f model.Finding
 	var rate float64
+	habit := true
+	cutConnections.noteCalm(v, &v.Past.Cuts, cutCount)
 	for _, n := range v.Servers() {
 		isHabit := func(trends) bool { return !exceeds(v, n, &v.Past.Cuts, cutCount) }
 		found := cutConnections.provenOrHabit(v, n, isHabit)
@@ -30,7 +32,7 @@ func findCutConnections(v *rule.View) []model.Finding {
 			continue
 		}
 		rate += found.rate()
-		f.Blame.Baselines = append(f.Blame.Baselines, noteProven(v, n, &v.Past.Cuts, cutCount)...)
+		habit = !noteProven(v, n, &v.Past.Cuts, cutCount) && habit
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		f.Evidence = append(f.Evidence, rule.Reported(n, "Aborted_clients", model.N(n.Sample.Counts.CutEver).Text()))
 	}
@@ -48,7 +50,7 @@ func findCutConnections(v *rule.View) []model.Finding {
 		{Cause: "statements exceed max_allowed_packet", Check: `these lines say "Got a packet bigger than"`},
 		{Cause: "programs exit without closing their connection", Check: "the application logs no error"},
 	}
-	if f.Blame.Baselines == nil {
+	if habit {
 		asHabit(&f)
 	}
 	return []model.Finding{f}

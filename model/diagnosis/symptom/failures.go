@@ -206,6 +206,7 @@ func findFailures(v *rule.View) []model.Finding {
 	var rate, most float64
 	var reason, statement string
 	habit := true
+	failures.noteCalm(v, &v.Past.Failures, unaskedRollbacks)
 	for _, n := range v.Servers() {
 		found := failures.provenOrHabit(v, n, func(failed trends) bool { return failsByHabit(v, n, failed) })
 		found = append(found, storesNothing(v, n)...)
@@ -214,7 +215,7 @@ func findFailures(v *rule.View) []model.Finding {
 			continue
 		}
 		rate += found.rate()
-		f.Blame.Baselines = append(f.Blame.Baselines, noteProven(v, n, &v.Past.Failures, unaskedRollbacks)...)
+		noteProven(v, n, &v.Past.Failures, unaskedRollbacks)
 		habit = habit && !full && failsByHabit(v, n, found)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		digest := mostFailed(&v.Past.Node(n.ID).Counted, model.TallyDigest)

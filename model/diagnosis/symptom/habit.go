@@ -1,10 +1,12 @@
 package symptom
 
 import (
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Some applications always exit without a goodbye, or try an INSERT and go on if the row exists. Counters cannot tell
@@ -34,13 +36,31 @@ func exceeds(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Co
 	return b.IsExceeded(n.ID, now, ever)
 }
 
-// noteProven tells a baseline that a node has its symptom, and returns it if the symptom exceeds it.
-func noteProven(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Counts) int64) []model.Baseline {
+// noteProven tells a baseline that a node has its symptom, and reports whether the symptom exceeds it.
+func noteProven(v *rule.View, n *model.Node, b *rule.Baseline, count func(*model.Counts) int64) bool {
 	now, ever := averages(n.Sample, total(v, n), count)
-	if now.Events <= 0 {
-		return nil
+	return now.Events > 0 && b.Note(n.ID, v.At, now, ever)
+}
+
+// noteCalm tells a baseline the average of each node that lacks the symptom, or has it as usual. A cluster without
+// clients shows nothing of what they usually do.
+func (all measures) noteCalm(v *rule.View, b *rule.Baseline, count func(*model.Counts) int64) {
+	if v.Past.Writes.PerSecond.V < judge.BusyRate {
+		return
 	}
-	return b.Note(n.ID, v.At, now, ever)
+	for _, n := range v.Servers() {
+		if !n.Up() || !b.WantsCalm(n.ID, v.At) || n.Sample.Counts == nil || tooEarly(n) {
+			continue
+		}
+		isSuspicious := func(m *measure) bool {
+			t := m.over(n.Sample, &v.Past.Node(n.ID).Counted)
+			return t.suspicious()
+		}
+		now, ever := averages(n.Sample, total(v, n), count)
+		if now.Seconds > 0 && (!slices.ContainsFunc(all, isSuspicious) || !b.IsExceeded(n.ID, now, ever)) {
+			b.NoteCalm(n.ID, v.At, ever)
+		}
+	}
 }
 
 func cutCount(c *model.Counts) int64 { return c.Of[model.CountCut] }

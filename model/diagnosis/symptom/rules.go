@@ -63,7 +63,7 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
-		Reads:  []string{"sql-error-log", "stored-rows", "baselines", "baselines-saved"},
+		Reads:  []string{"sql-error-log", "stored-rows"},
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findFailures,
 		Causes: rule.Causes{
 			Group: slices.Concat(outages, []string{"no-node-writable"}),
@@ -73,7 +73,6 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "connections-cut", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
-		Reads:  []string{"baselines", "baselines-saved"},
 		Source: "Aborted_clients", Find: findCutConnections,
 		Label: "drops clients",
 	},
