@@ -14,6 +14,7 @@ import (
 // own file and read-only consoles may change them.
 type Acks struct {
 	File statefile.File[map[string][]diagnosis.Ack]
+	By   string // who acknowledges here, as user@machine
 
 	errand statefile.Errand
 	read   atomic.Pointer[map[string][]diagnosis.Ack] // nil until the file has answered
@@ -49,7 +50,9 @@ func (a *Acks) Toggle(s *model.Snapshot, f *model.Finding) ([]diagnosis.Ack, err
 			return covers || !s.At.Before(ack.Until)
 		})
 		if !held {
-			rest = append(rest, diagnosis.NewAck(s, f, s.At))
+			ack := diagnosis.NewAck(s, f, s.At)
+			ack.By = a.By
+			rest = append(rest, ack)
 		}
 		(*all)[name] = rest
 		return true

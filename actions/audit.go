@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/user"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -246,14 +245,15 @@ func (a *Audit) write(lines ...*AuditLine) error {
 			return err
 		}
 	}
-	err := statefile.WriteAnywhere(a.Path, func(path string) error { return appendLines(path, text.Bytes()) })
+	err := statefile.WriteAnywhere(a.Path, func(path string) error { return AppendToLog(path, text.Bytes()) })
 	for i := 0; i < len(lines) && err == nil; i++ {
 		err = a.addToJournal(lines[i])
 	}
 	return err
 }
 
-func appendLines(path string, text []byte) error {
+// AppendToLog adds whole lines to an audit log, in one write.
+func AppendToLog(path string, text []byte) error {
 	f, err := openLog(path)
 	if err != nil {
 		return err
@@ -273,10 +273,7 @@ func openLog(path string) (*os.File, error) {
 	if path == "" {
 		return nil, errors.New("it has no path")
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, err
-	}
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	f, err := statefile.Open(path, os.O_APPEND)
 	if err != nil {
 		return nil, err
 	}
@@ -287,7 +284,7 @@ func openLog(path string) (*os.File, error) {
 	return f, nil
 }
 
-// ensurePrivate makes sure the log is a regular file that only its owner can access.
+// ensurePrivate makes sure the log is a regular file that only its owner, or their team, can access.
 func ensurePrivate(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {
@@ -299,10 +296,7 @@ func ensurePrivate(f *os.File) error {
 	if err := statefile.CheckOwner(f.Name()); err != nil {
 		return err
 	}
-	if info.Mode().Perm()&0o077 != 0 {
-		return f.Chmod(0o600)
-	}
-	return nil
+	return statefile.Protect(f)
 }
 
 // endsMidLine reports whether the last line is incomplete, as after a full disk or a crash. A race with another writer

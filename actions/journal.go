@@ -3,6 +3,7 @@ package actions
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -57,4 +58,25 @@ func (a *Audit) addToJournal(line *AuditLine) error {
 		return true
 	})
 	return journalError(err)
+}
+
+// AdoptJournal adds the runs and procedures of another journal, each at its place in time.
+func AdoptJournal(journal *map[string]*History, other map[string]*History) {
+	*journal = maps.Collect(maps.All(*journal))
+	for cluster, theirs := range other {
+		h, theirs := cmp.Or((*journal)[cluster], &History{}), cmp.Or(theirs, &History{})
+		for _, r := range theirs.Runs {
+			if !slices.ContainsFunc(h.Runs, func(own PastRun) bool { return own.ID == r.ID && !r.Last.After(own.Last) }) {
+				h.Runs = append(slices.DeleteFunc(h.Runs, func(own PastRun) bool { return own.ID == r.ID }), r)
+			}
+		}
+		for _, p := range theirs.Procedures {
+			if !slices.ContainsFunc(h.Procedures, func(own Procedure) bool { return own.ID == p.ID && !p.At.After(own.At) }) {
+				h.Procedures = append(slices.DeleteFunc(h.Procedures, func(own Procedure) bool { return own.ID == p.ID }), p)
+			}
+		}
+		slices.SortStableFunc(h.Runs, func(a, b PastRun) int { return a.Began.Compare(b.Began) })
+		slices.SortStableFunc(h.Procedures, func(a, b Procedure) int { return a.At.Compare(b.At) })
+		(*journal)[cluster] = h
+	}
 }

@@ -40,11 +40,8 @@ func (s *Settling) foundAll(now *model.Snapshot) bool {
 	if s.complete++; now.Looking || slices.ContainsFunc(now.Nodes, (*model.Node).Connecting) {
 		s.complete = 0
 	}
-	return s.HasFoundAll()
+	return s.complete >= 3
 }
-
-// HasFoundAll reports whether no further node is to be expected.
-func (s *Settling) HasFoundAll() bool { return s.complete >= 3 }
 
 // Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.
 func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapshot {

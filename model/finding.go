@@ -1,6 +1,9 @@
 package model
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Finding is a current or potential problem, with its evidence.
 type Finding struct {
@@ -36,12 +39,19 @@ type Finding struct {
 	Nodes   []string  `json:"nodes,omitempty"` // IDs of the nodes concerned
 	Since   time.Time `json:"since"`           // when it began where that is known, else when it was first seen
 	Timed   bool      `json:"timed,omitempty"` // the title includes a duration
-	// Acknowledged is when its acknowledgement on this machine expires; zero if there is none.
-	Acknowledged time.Time `json:"acknowledged_until,omitzero"`
+	// Acknowledged is when its acknowledgement expires; zero if there is none.
+	Acknowledged   time.Time `json:"acknowledged_until,omitzero"`
+	AcknowledgedBy string    `json:"acknowledged_by,omitempty"` // user@machine
 	// Lowered is set if config.toml lowers or silences its rule. Level is then the lower one: LevelOK if it is silenced.
 	Lowered *Lowering `json:"lowered,omitempty"`
 	// Marks are the parts of Texts that come from clients and servers. Whoever changes a text must set it to nil.
 	Marks []Mark `json:"marks,omitzero"`
+}
+
+// Acknowledger returns the name of the user who has acknowledged it, or "".
+func (f *Finding) Acknowledger() string {
+	name, _, _ := strings.Cut(f.AcknowledgedBy, "@")
+	return name
 }
 
 // FindingID identifies a finding across snapshots.

@@ -37,6 +37,7 @@ scripts:
   preremove: packaging/preremove
 deb:
   predepends: [passwd]
+recommends: [python3] # for notify.py
 overrides:
   rpm:
-    depends: [/usr/sbin/useradd]
+    depends: [/usr/sbin/useradd, /usr/sbin/runuser, /usr/bin/find]

@@ -88,5 +88,9 @@ func ackedUntil(f *model.Finding) string {
 	if f.Acknowledged.IsZero() {
 		return ""
 	}
-	return "acknowledged until " + f.Acknowledged.Local().Format("15:04")
+	until := "until " + f.Acknowledged.Local().Format("15:04")
+	if name := f.Acknowledger(); name != "" {
+		return "acknowledged by " + name + " " + until
+	}
+	return "acknowledged " + until
 }

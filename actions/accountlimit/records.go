@@ -26,7 +26,7 @@ type records map[string][]record
 
 // recordsIn has the limits that were set from this machine. The journal would forget them after 50 runs.
 func recordsIn(dir string) statefile.File[records] {
-	return statefile.File[records]{Path: statefile.In(dir, "account-limits.json")}
+	return statefile.File[records]{Path: statefile.In(dir, statefile.Limits)}
 }
 
 func recordOf(l model.AccountLimit, s *model.Snapshot) record {

@@ -47,9 +47,13 @@ const format, version, extension = "galeratop lost writes", 1, ".gtw"
 // Dir returns where files are saved, given the state directory. galeratop never removes one.
 func Dir(state string) string { return filepath.Join(state, "lost-writes") }
 
-// Files returns those of a folder and of its spare places, oldest first.
-func Files(dir string) (paths []string) {
-	for _, place := range statefile.Places(dir) {
+// Files returns those of some folders and of their spare places, oldest first.
+func Files(dirs ...string) (paths []string) {
+	var places []string
+	for _, dir := range slices.Compact(dirs) {
+		places = append(places, statefile.Places(dir)...)
+	}
+	for _, place := range places {
 		entries, _ := os.ReadDir(place) // then there are none
 		for _, e := range entries {
 			if strings.HasSuffix(e.Name(), extension) {
@@ -91,12 +95,12 @@ func (s *Saved) Recall(dir string) {
 	}
 }
 
-// Save writes a new file that only this user can read.
+// Save writes a new file that only this user, or their team, can read.
 func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
-	if err := errors.Join(os.MkdirAll(dir, 0o700), statefile.CheckOwner(dir)); err != nil {
+	if err := statefile.MakeDir(dir); err != nil {
 		return "", err
 	}
-	file, err := os.CreateTemp(dir, now.UTC().Format("20060102T150405Z")+"-*"+extension)
+	file, err := statefile.CreateTemp(dir, now.UTC().Format("20060102T150405Z")+"-*"+extension)
 	if err != nil {
 		return "", err
 	}

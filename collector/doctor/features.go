@@ -140,7 +140,7 @@ func (s *server) performanceSchema() Check {
 	if s.Server.PerfSchema == model.On {
 		return c
 	}
-	c.Status, c.Fix.Options = Missing, []string{"performance_schema = ON"}
+	c.Status, c.Fix.Options = Optional, []string{"performance_schema = ON"}
 	c.Fix.Advice = "it requires a restart: one node at a time"
 	c.Without = []string{
 		"errors that leave no other trace: a failed or denied read, an unsupported statement, one answered with ROLLBACK",

@@ -75,16 +75,16 @@ func EvidenceLogLines(text string, zone *time.Location) (lines []string) {
 
 var levels = map[Level]string{Note: "[Note] ", Warning: "[Warning] ", Error: "[ERROR] "}
 
-// SaveEvidence writes a record to a new file that only this user can read, and removes the oldest ones.
+// SaveEvidence writes a record to a new file that only this user, or their team, can read, and removes the oldest ones.
 func SaveEvidence(dir string, r *Evidence) (path string, err error) {
 	text, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(os.MkdirAll(dir, 0o700), statefile.CheckOwner(dir)); err != nil {
+	if err := statefile.MakeDir(dir); err != nil {
 		return "", err
 	}
-	f, err := os.CreateTemp(dir, r.At.UTC().Format("20060102T150405Z")+"-*.json")
+	f, err := statefile.CreateTemp(dir, r.At.UTC().Format("20060102T150405Z")+"-*.json")
 	if err != nil {
 		return "", err
 	}

@@ -8,6 +8,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
+// Baselines is the name of their file.
+const Baselines = "baselines.json"
+
 // baselines are by baselineKey.
 type baselines map[string][]model.Baseline
 

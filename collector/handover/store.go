@@ -40,7 +40,7 @@ func New(path string) *Store {
 		return nil
 	}
 	s := &Store{}
-	s.file.Path, s.baselines.Path = path, filepath.Join(filepath.Dir(path), "baselines.json")
+	s.file.Path, s.baselines.Path = path, filepath.Join(filepath.Dir(path), Baselines)
 	return s
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/goccy/go-json"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -45,6 +46,9 @@ func Append(path string) (*Writer, error) {
 	fail := func(err error) (*Writer, error) { return nil, errors.Join(err, file.Close()) }
 	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil { //nolint:gosec // descriptors are small
 		return fail(fmt.Errorf("%s: %w", path, errLocked))
+	}
+	if err := statefile.ShareRecording(file); err != nil {
+		return fail(err)
 	}
 	parts, end, cut := scan(file)
 	if _, unread := errors.AsType[*os.PathError](cut); unread || errors.Is(cut, errNewer) {

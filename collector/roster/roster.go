@@ -158,6 +158,31 @@ func (c *Clusters) Merge(seen Cluster) {
 	c.prune(seen.Seen)
 }
 
+// Adopt takes in the roster of another state directory. What this one has seen later stays.
+func (c *Clusters) Adopt(other Clusters) {
+	for _, theirs := range other.DropInvalid() {
+		if len(theirs.Histories) == 0 {
+			continue
+		}
+		ours := c.Find(theirs.Name, theirs.Histories[0], theirs.addresses())
+		if ours == nil {
+			*c = append(*c, theirs)
+			continue
+		}
+		for _, n := range theirs.Nodes {
+			if theirs.Accepts(&n) {
+				n.Accepted = later(n.Accepted, n.Member)
+			}
+			if own := ours.Node(n.Address); own != nil {
+				own.Member, own.Accepted = later(own.Member, n.Member), later(own.Accepted, n.Accepted)
+				own.Forgotten = later(own.Forgotten, n.Forgotten)
+			} else if theirs.Seen.After(ours.Seen) || n.Gone() || n.Member.IsZero() {
+				ours.Nodes = append(ours.Nodes, n) // an older member would be missed again, at an address that it has left
+			}
+		}
+	}
+}
+
 // separate takes from each entry the aliases that now belong to another node.
 func (c *Cluster) separate(seen *Cluster) {
 	for i := range c.Nodes {

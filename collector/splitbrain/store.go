@@ -61,7 +61,7 @@ var defaultStores sync.Map
 
 // Default returns the current user's store.
 func Default() *Store {
-	path := statefile.In(statefile.Dir(), statefile.Partings)
+	path := statefile.In(statefile.SharedDir(), statefile.Partings)
 	b, _ := defaultStores.LoadOrStore(path, New(path))
 	return b.(*Store)
 }

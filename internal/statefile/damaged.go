@@ -37,7 +37,7 @@ const copySuffix = ".copy"
 // given up, the holds of unfinished actions, or the way back from a limit. Such a file is written twice.
 func isVital(path string) bool {
 	name := filepath.Base(path)
-	return name == Partings || name == "account-limits.json" || strings.HasPrefix(name, "journal-")
+	return name == Partings || name == Limits || strings.HasPrefix(name, "journal-")
 }
 
 // save replaces the file, and the second copy of a vital one.

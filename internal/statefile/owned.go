@@ -20,7 +20,7 @@ func (e *OwnerError) Error() string { return e.Path + ": " + e.What + ": " + e.F
 const maxLinks = 20
 
 // CheckOwner returns an error if another user could change or replace the file, through its directory, an ancestor or a
-// symbolic link. A missing file passes.
+// symbolic link. A missing file passes. In the shared state directory, the members of the group count as one user.
 func CheckOwner(path string) error {
 	if !filepath.IsAbs(path) {
 		dir, err := os.Getwd()
@@ -28,6 +28,9 @@ func CheckOwner(path string) error {
 			return err
 		}
 		path = dir + "/" + path
+	}
+	if Package.has(path) {
+		return Package.checkShared(path)
 	}
 	err := check(path, 0, maxLinks)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -28,13 +28,13 @@ func Diverted() (text string, ok bool) {
 	if dir == nil {
 		return "", false
 	}
-	return Dir() + " cannot be written, so the audit log and other state go to " + *dir, true
+	return SharedDir() + " cannot be written, so the audit log and other state go to " + *dir, true
 }
 
 // spares returns the other places of a file. Only those of the state directory have any.
 func spares(path string) []string {
-	dir := Dir()
-	if dir == "" || filepath.Dir(path) != dir {
+	dir := filepath.Dir(path)
+	if dir != Dir() && dir != Package.Dir() {
 		return nil
 	}
 	name := fmt.Sprintf("galeratop-%d-%08x", os.Getuid(), crc32.ChecksumIEEE([]byte(dir)))

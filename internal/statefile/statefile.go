@@ -10,7 +10,7 @@ import (
 	"syscall"
 )
 
-// Dir returns the state directory of this process, or "" if it has none.
+// Dir returns the user's own state directory, or "" if there is none. See SharedDir for what colleagues need too.
 func Dir() string {
 	home, _ := os.UserHomeDir()
 	return DirOf(os.Getenv("XDG_STATE_HOME"), home)
@@ -36,6 +36,7 @@ func In(dir, name string) string {
 const (
 	Acks     = "acknowledged.json"
 	Audit    = "audit.jsonl"
+	Limits   = "account-limits.json"
 	Members  = "members.json"
 	Partings = "apart.json"
 )
@@ -105,10 +106,7 @@ func (f File[T]) lock(how int) (unlock func(), err error) {
 // lock takes the lock as flock does. The lock file is separate and permanent: locking a file that gets replaced or
 // removed protects nothing.
 func lock(path string, how int) (unlock func(), err error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, err
-	}
-	l, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	l, err := Open(path, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +126,7 @@ func (f File[T]) replace(content T) error {
 	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
-	next, err := os.CreateTemp(filepath.Dir(f.Path), filepath.Base(f.Path)+".*") // mode 0600
+	next, err := CreateTemp(filepath.Dir(f.Path), filepath.Base(f.Path)+".*")
 	if err != nil {
 		return err
 	}

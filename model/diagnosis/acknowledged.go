@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -16,6 +18,7 @@ type Ack struct {
 	Level model.Level `json:"level"`           // the level when acknowledged
 	Since time.Time   `json:"since"`
 	Until time.Time   `json:"until"`
+	By    string      `json:"by,omitempty"` // user@machine
 }
 
 // How long an acknowledgement lasts. A critical finding must be acknowledged again every hour.
@@ -62,10 +65,10 @@ func Acknowledged(s *model.Snapshot, acks []Ack) *model.Snapshot {
 	out.Findings = slices.Clone(s.Findings)
 	for i := range out.Findings {
 		f := &out.Findings[i]
-		f.Acknowledged = time.Time{}
+		f.Acknowledged, f.AcknowledgedBy = time.Time{}, ""
 		for j := range acks {
 			if !f.Silenced() && acks[j].Covers(s, f) && acks[j].Until.After(f.Acknowledged) {
-				f.Acknowledged = acks[j].Until
+				f.Acknowledged, f.AcknowledgedBy = acks[j].Until, model.Printable(acks[j].By, 64)
 			}
 		}
 		if !f.Acknowledged.IsZero() {
@@ -111,6 +114,20 @@ func verdictWithAcks(s *model.Snapshot, acked int) model.Headline {
 		return atLeastTheState(s, h)
 	}
 	h.Level = atLeastTheState(s, h).Level
-	h.Text = fmt.Sprintf("%s (%d acknowledged)", headline(s).Text, acked)
+	h.Text = fmt.Sprintf("%s (%d acknowledged%s)", headline(s).Text, acked, byWhom(s.Findings))
 	return h
+}
+
+// byWhom names those who have acknowledged findings, as in " by alice and bob". It is "" if that is not known.
+func byWhom(findings []model.Finding) string {
+	var names []string
+	for i := range findings {
+		if name := findings[i].Acknowledger(); name != "" {
+			names = lists.AppendNew(names, name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return " by " + humanize.Some(names)
 }

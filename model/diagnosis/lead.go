@@ -36,7 +36,7 @@ func LeadOf(all []model.Finding) Lead {
 	l.AfterState = acked == 0 && l.Finding.Level == model.LevelNotice && l.Finding.Kind == model.KindForecast
 	switch {
 	case acked > 0:
-		l.Suffix = fmt.Sprintf(" (%s, %d acknowledged)", rest, acked)
+		l.Suffix = fmt.Sprintf(" (%s, %d acknowledged%s)", rest, acked, byWhom(all))
 	case rest != "":
 		l.Suffix = " (" + rest + ")"
 		l.Minor = !slices.ContainsFunc(all[1:], func(f model.Finding) bool { return f.Level >= model.LevelWarning })

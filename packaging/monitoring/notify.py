@@ -45,6 +45,7 @@ def advice(event):
         return {}
     finding = event["finding"]
     parts = {"Why": finding["why"], "First step": (finding["do"] or [""])[0], "Console": event["console"]}
+    parts["Run the commands on"] = event.get("host")
     return {name: text for name, text in parts.items() if text}
 
 

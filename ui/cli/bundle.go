@@ -51,7 +51,7 @@ func newBundleCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 	c.Flags().StringVar(&o.recording, "recording", "", "a file of galeratop record, which may still be growing")
 	_ = o.since.Set("1h")
 	c.Flags().Var(&o.since, "since", sinceHelp)
-	c.Flags().Var(&o.until, "until", "with --recording: end at this time (default: its end)")
+	c.Flags().Var(&o.until, "until", "with a recording: end at this time (default: its end)")
 	releasedAs(c.Flags(), "since", "from")
 	releasedAs(c.Flags(), "until", "to")
 	c.Flags().BoolVar(&o.plain, "plain", false, "do not mask literals, users and clients")
@@ -61,6 +61,9 @@ func newBundleCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 func runBundle(
 	ctx context.Context, std *streams, res *resolver, sessions sessionBuilder, f config.Flags, o bundleOptions,
 ) error {
+	if o.until.text != "" && o.recording == "" && len(f.Args) == 1 {
+		o.recording = config.Recording(res.env, f.ConfigFile, f.Args[0])
+	}
 	if o.until.text != "" && o.recording == "" {
 		return usage("--until or --to needs --recording: without one the bundle ends now")
 	}

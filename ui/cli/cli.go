@@ -76,7 +76,8 @@ func New(s Setup) *App {
 	if s.Env == nil {
 		s.Env = new(config.OSEnv())
 	}
-	std, state := &streams{in: s.In, out: s.Out, err: s.Err}, func() stateDir { return openState(*s.Env) }
+	std := &streams{in: s.In, out: s.Out, err: s.Err}
+	state := func() stateDir { return joinState(std, *s.Env) }
 	return &App{std, &resolver{std: std, env: *s.Env, dial: s.Dial}, sessionBuilder{state: sync.OnceValue(state)}}
 }
 

@@ -34,10 +34,8 @@ func completeCluster(env config.Env) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 		file, _ := c.Flags().GetString("config")
 		var names []string
-		if r, err := config.Check(env, file); err == nil && len(args) == 0 {
-			for _, cluster := range r.Clusters {
-				names = append(names, cluster.Name)
-			}
+		if len(args) == 0 {
+			names, _ = new(config.Fleet).Names(env, file) // then there are none
 		}
 		if strings.Contains(c.Use, "FILE...") {
 			return startingWith(typed, names), cobra.ShellCompDirectiveDefault

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -35,7 +36,7 @@ func newConfigCommand(std *streams, env config.Env) *cobra.Command {
 		&cobra.Command{
 			Use: "path", Short: "Print the path of the configuration file", Args: cobra.NoArgs,
 			RunE: command(func(context.Context, []string) error {
-				_, err := fmt.Fprintln(std.out, path())
+				_, err := fmt.Fprintln(std.out, cmp.Or(file, config.PathsInUse(env)[0]))
 				return err
 			}),
 		},
@@ -48,6 +49,23 @@ func newConfigCommand(std *streams, env config.Env) *cobra.Command {
 }
 
 func checkConfig(std *streams, env config.Env, file string) error {
+	if file != "" {
+		return checkConfigFile(std, env, file)
+	}
+	var failed error
+	for _, path := range config.PathsInUse(env) {
+		if !config.IsTeamFile(path) {
+			path = "" // it need not exist
+		}
+		failed = cmp.Or(failed, checkConfigFile(std, env, path))
+	}
+	if hint := config.NotShared(); hint != "" && failed == nil {
+		std.warn(hint)
+	}
+	return failed
+}
+
+func checkConfigFile(std *streams, env config.Env, file string) error {
 	r, err := config.Check(env, file)
 	if err != nil {
 		return err

@@ -25,6 +25,7 @@ import (
 	"github.com/galeratop/galeratop/collector/prometheus"
 	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui"
@@ -168,8 +169,8 @@ func (s *consoleSetup) acks() console.Acks {
 		return nil
 	}
 	kept := s.state.acks()
-	if s.demo != "" && kept.File.Path != "" {
-		kept.File.Path = filepath.Join(filepath.Dir(kept.File.Path), "demo-acknowledged.json")
+	if s.demo != "" {
+		kept.File.Path = statefile.In(s.state.own, "demo-acknowledged.json")
 		_ = os.Remove(kept.File.Path) // left over from the previous demo, if any
 	}
 	return kept
@@ -184,7 +185,7 @@ func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 	path, err := s.state.auditPath()
 	audit := &actions.Audit{Path: path, ReadOnly: s.readOnly}
 	if err == nil && s.demo != "" {
-		audit = demoAudit(filepath.Dir(path))
+		audit = demoAudit(cmp.Or(s.state.own, s.state.path))
 	}
 	if err != nil {
 		return "nothing can be changed from here: " + err.Error()

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
 )
@@ -27,15 +28,17 @@ It exits 0 if watching lacks nothing, 1 if something is missing, 3 if something 
 type examined struct {
 	Nodes     []doctor.Node `json:"nodes"`
 	Balancers []doctor.Node `json:"balancers,omitempty"`
+	// Services has one entry, for a cluster of the package's configuration.
+	Services []doctor.Node `json:"services,omitempty"`
 }
 
-func (e examined) all() []doctor.Node { return slices.Concat(e.Nodes, e.Balancers) }
+func (e examined) all() []doctor.Node { return slices.Concat(e.Nodes, e.Balancers, e.Services) }
 
 func (e examined) write(w io.Writer, format string, details bool) error {
 	if format == "json" {
 		return json.NewEncoder(w).Encode(e)
 	}
-	return doctor.WriteText(w, e.Nodes, e.Balancers, proseWidth(w), details)
+	return doctor.WriteText(w, e.Nodes, slices.Concat(e.Balancers, e.Services), proseWidth(w), details)
 }
 
 func newDoctorCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.Command {
@@ -92,11 +95,32 @@ func runDoctor(
 		Driver: t.Driver, Hosts: HostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp,
 		Verifying: verifying, OverSSH: t.Site != nil,
 	}
-	result := examined{d.Examine(ctx, s), doctor.Balancers(s)}
+	result := examined{d.Examine(ctx, s), doctor.Balancers(s), examineServices(t, res.env)}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	return result.all(), result.write(std.out, format, details)
+}
+
+// examineServices judges the files of a shared cluster as the services' user will see them.
+func examineServices(t *config.Target, env config.Env) []doctor.Node {
+	if !t.IsShared() {
+		return nil
+	}
+	const id = "service-files"
+	services := doctor.Node{Name: "the services", Address: "user " + statefile.Package.Account}
+	for _, fault := range t.ServiceFaults(env) {
+		c := doctor.Check{ID: id, Status: doctor.Missing, Text: model.Printable(fault.Text, 500)}
+		c.Fix.Advice = model.Printable(fault.Fix, 500)
+		if fault.Unproven {
+			c.Status = doctor.Unknown
+		}
+		services.Checks = append(services.Checks, c)
+	}
+	if services.Checks == nil {
+		services.Checks = []doctor.Check{{ID: id, Status: doctor.OK, Text: "their files and programs"}}
+	}
+	return []doctor.Node{services}
 }
 
 // printInstaller prints the script that gives galeratop's account its commands on a node's host.

@@ -12,7 +12,7 @@ import (
 
 // persistLayouts loads and saves the user's table layouts per cluster. A demo always starts with the defaults.
 func (s *consoleSetup) persistLayouts(o *console.Options) {
-	dir := s.state.path
+	dir := s.state.own
 	if s.demo != "" || s.cluster == "" || dir == "" {
 		return
 	}
@@ -34,10 +34,10 @@ func (s *consoleSetup) persistLayouts(o *console.Options) {
 
 // rememberTheme starts with the theme that was last chosen with T, unless a flag or config.toml names one.
 func (s *consoleSetup) rememberTheme(o *console.Options) {
-	if s.demo != "" || s.state.path == "" {
+	if s.demo != "" || s.state.own == "" {
 		return
 	}
-	file := statefile.File[string]{Path: filepath.Join(s.state.path, "theme.json")}
+	file := statefile.File[string]{Path: filepath.Join(s.state.own, "theme.json")}
 	automatic := o.Theme == "" || o.Theme == "auto"
 	if name, err := file.Read(); err == nil && automatic && slices.Contains(themes.Names(), name) {
 		o.Theme = name

@@ -108,13 +108,13 @@ func namesCluster(env config.Env, f *config.Flags) bool {
 	if len(f.Args) != 1 {
 		return false
 	}
-	report, err := config.Check(env, f.ConfigFile)
+	names, err := new(config.Fleet).Names(env, f.ConfigFile)
 	if err != nil { // which resolving the cluster reports, unless this is a file
 		_, path := timeline.SplitArgument(f.Args[0])
 		_, missing := os.Stat(path)
 		return missing != nil && path != timeline.Stdin
 	}
-	return slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool { return c.Name == f.Args[0] })
+	return slices.Contains(names, f.Args[0])
 }
 
 func logsOfFiles(std *streams, f config.Flags, zones []string, wish *timeline.Options) ([]timeline.Source, error) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -58,10 +57,8 @@ func mistypedCommand(env config.Env, root *cobra.Command, f *config.Flags, args 
 
 // resemblesCluster is also true if the configuration cannot be read: that error comes first.
 func resemblesCluster(env config.Env, word, configFile string) bool {
-	report, err := config.Check(env, configFile)
-	return err != nil || slices.ContainsFunc(report.Clusters, func(c config.ClusterReport) bool {
-		return humanize.Nearest(word, []string{c.Name}) != ""
-	})
+	names, err := new(config.Fleet).Names(env, configFile)
+	return err != nil || humanize.Nearest(word, names) != ""
 }
 
 func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {

@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
+	"os"
 	"slices"
 	"time"
 
@@ -23,7 +25,7 @@ func newReplayCommand(std *streams, res *resolver) *cobra.Command {
 	var since timeFlag
 	var loop bool
 	c := &cobra.Command{
-		Use:     "replay [flags] FILE",
+		Use:     "replay [flags] FILE | CLUSTER",
 		Short:   "Play a recording in the console",
 		Long:    replayHelp,
 		Example: "galeratop replay --since 14:30 shop.gtr",
@@ -37,6 +39,14 @@ func newReplayCommand(std *streams, res *resolver) *cobra.Command {
 	releasedAs(c.Flags(), "since", "from")
 	c.Flags().BoolVar(&loop, "loop", false, "start over at the end")
 	return c
+}
+
+// recordingFile returns the recording of a cluster, if that is what a name stands for. A file of that name comes first.
+func recordingFile(env config.Env, f config.Flags, name string) string {
+	if _, err := os.Stat(name); err == nil {
+		return name
+	}
+	return cmp.Or(config.Recording(env, f.ConfigFile, name), name)
 }
 
 // endOf returns the moment from which the flags count back in a recording. After the clock was set back, 10m still
@@ -53,7 +63,7 @@ func runReplay(ctx context.Context, std *streams, res *resolver, f config.Flags,
 	if err := std.needTerminal(); err != nil {
 		return err
 	}
-	r, err := record.Open(f.Args[0])
+	r, err := record.Open(recordingFile(res.env, f, f.Args[0]))
 	if err != nil {
 		return err
 	}

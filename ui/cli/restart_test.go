@@ -86,10 +86,9 @@ func startMonitor(t *testing.T, sim *demo.Cluster, hosts inventory.Hosts, dir st
 	running.Go(func() { s.Run(ctx) })
 	running.Go(func() { serve.New(options).Run(ctx, toServe) })
 	running.Go(func() {
-		var w debouncer
+		var first discovery
 		for snapshot := range s.Snapshots() {
-			w.changed(snapshot, verdictOf(snapshot, target))
-			if w.hasFoundAll() {
+			if first.isOver(snapshot) {
 				hook.Compare(snapshot, "shop")
 			}
 			toServe <- snapshot

@@ -28,7 +28,7 @@ func newAcceptCommand(std *streams, env config.Env) *cobra.Command {
 		Long: "Anyone who can reach the port of a group can join it, and whoever may replicate from a server can\n" +
 			"register there under any address. A member that is in no address given to galeratop and in no\n" +
 			"wsrep_cluster_address of a trusted server is shown, but is not sent the account's password until you\n" +
-			"accept it. So is a replica that only its source lists. This applies to this user on this machine.",
+			"accept it. So is a replica that only its source lists. This applies to all who share the state directory.",
 		Example: "galeratop accept 10.0.0.14:3306\ngaleratop accept db4.shop",
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -44,7 +44,7 @@ func newForgetCommand(std *streams, env config.Env) *cobra.Command {
 		Long: "A node that left the group is reported missing until it comes back. One that was decommissioned is\n" +
 			"reported for as long as a server's wsrep_cluster_address lists it or this machine remembers it. A\n" +
 			"replica that only its source lists is shown for as long as that lists it.\n" +
-			"forget ends that, for this user on this machine. If the node joins again, it counts again.\n" +
+			"forget ends that, for all who share the state directory. If the node joins again, it counts again.\n" +
 			"No server is contacted or changed.",
 		Example: "galeratop forget db4.shop\ngaleratop forget --cluster shop 10.0.0.14",
 		Args:    cobra.ArbitraryArgs,
@@ -60,7 +60,7 @@ func rosterCommand(std *streams, env config.Env, c *cobra.Command, edit rosterEd
 	var cluster string
 	c.Flags().StringVar(&cluster, "cluster", "", "wsrep_cluster_name, if several clusters have such a node")
 	c.RunE = command(func(ctx context.Context, names []string) error {
-		file := openState(env).roster()
+		file := joinState(std, env).roster()
 		if len(names) == 0 {
 			return listRemembered(std, file, cluster)
 		}

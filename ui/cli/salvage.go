@@ -270,7 +270,7 @@ func lostWrites(
 		return compareCopies(ctx, o)
 	}
 	dir := salvage.Dir(state.path)
-	own := salvage.Files(dir)
+	own := salvage.Files(dir, salvage.Dir(state.own))
 	slices.Reverse(own)
 	open, elsewhere := findSaved(losses, slices.Concat(named, own))
 	if len(elsewhere) > 0 && len(named)+len(open) == 0 {

@@ -95,12 +95,11 @@ func runServe(
 
 // keepState gives serve its files.
 func keepState(o *serve.Options, state stateDir, t *config.Target) {
-	o.Memory.Path, o.Apart = state.clusterFile("writer-", t), state.partings
+	o.Memory.Path, o.Apart = clusterFile(state.own, "writer-", t), state.partings
 }
 
-// clusterFile returns the path of a cluster's file in the state directory, or "".
-func (d stateDir) clusterFile(prefix string, t *config.Target) string {
-	dir := d.path
+// clusterFile returns the path of a cluster's file in a state directory, or "".
+func clusterFile(dir, prefix string, t *config.Target) string {
 	if dir == "" {
 		return ""
 	}

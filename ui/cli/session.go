@@ -147,7 +147,7 @@ func (b sessionBuilder) collectorOptions(t *config.Target, hosts inventory.Hosts
 			source.Backups(backups.Read, t.BackupMaxAge), source.Journal(b.state().unfinishedIndex, b.state().desyncs),
 		},
 		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
-		Handover: handover.New(b.state().clusterFile("handover-"+wayTo(t), t)),
+		Handover: handover.New(clusterFile(b.state().path, "handover-"+wayTo(t), t)),
 	}
 	if t.Site != nil {
 		o.Resolve = t.Site.Resolve

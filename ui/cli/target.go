@@ -227,6 +227,9 @@ func clusterHint(t *config.Target, n *model.Node) string {
 	if near := t.NearestCluster(name); near != "" {
 		return fmt.Sprintf("; did you mean the cluster %q?", near)
 	}
+	if hint := config.NotShared(); hint != "" && !strings.Contains(name, ".") {
+		return "; " + hint
+	}
 	return ""
 }
 

@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -59,11 +61,12 @@ func runWatch(
 		return err
 	}
 	defer stop()
-	hook := pager.StartHook(ctx, std.err, on.settings, consoleCommand(f, t), pagesFile(sessions.state(), f, t))
+	hook := pager.StartHook(ctx, std.err, on.settings, pagedTarget(f, t), pagesFile(sessions.state(), f, t))
 	defer hook.Stop()
 	shown, acks := redactorFor(t), sessions.state().acks()
 	values := privacy.NewValueRedactor()
 	var w debouncer
+	var first discovery
 	for {
 		select {
 		case <-ctx.Done():
@@ -86,7 +89,7 @@ func runWatch(
 					return err
 				}
 			}
-			if w.hasFoundAll() {
+			if first.isOver(s) {
 				hook.Compare(s, v.cluster)
 			}
 		}
@@ -98,13 +101,26 @@ func pagesFile(state stateDir, f config.Flags, t *config.Target) string {
 	if len(t.OnFinding) == 0 {
 		return ""
 	}
-	return state.clusterFile(fmt.Sprintf("pages-%08x-", crc32.ChecksumIEEE([]byte(absolute(f.ConfigFile)))), t)
+	return clusterFile(state.own, fmt.Sprintf("pages-%08x-", crc32.ChecksumIEEE([]byte(absolute(f.ConfigFile)))), t)
 }
 
-// consoleCommand returns what opens the console of the cluster that is watched. It has no password.
-func consoleCommand(f config.Flags, t *config.Target) string {
-	argv := []string{"galeratop"}
-	for _, flag := range [][2]string{{"--config", absolute(f.ConfigFile)}, {"--via", f.Via}, {"--kube", f.Kube}} {
+// pagedTarget returns the words with which the reader of a page names the cluster to a command. They have no password.
+func pagedTarget(f config.Flags, t *config.Target) string {
+	var argv []string
+	file := absolute(f.ConfigFile)
+	if config.IsTeamFile(file) { // its readers find it by themselves
+		file = ""
+	}
+	for _, flag := range [][2]string{
+		{"--config", file},
+		{"--via", f.Via},
+		{"--kube", f.Kube},
+		{"--user", f.User},
+		{"--login-path", f.LoginPath},
+		{"--defaults-file", absolute(f.DefaultsFile)},
+		{"--defaults-extra-file", absolute(f.DefaultsExtraFile)},
+		{"--defaults-group-suffix", f.GroupSuffix},
+	} {
 		if flag[1] != "" {
 			argv = append(argv, flag[0], flag[1])
 		}
@@ -113,10 +129,12 @@ func consoleCommand(f config.Flags, t *config.Target) string {
 		argv = append(argv, "--ssh")
 	}
 	if t.Cluster != "" {
-		return quote.ShellLine(append(argv, t.Cluster))
-	}
-	if f.Kube == "" {
+		argv = append(argv, t.Cluster)
+	} else if f.Kube == "" {
 		argv = append(argv, t.Seeds...)
+	}
+	if f.PasswordAsk || f.PasswordSet || t.Origin("password") == "MYSQL_PWD" {
+		argv = append(argv, "-p")
 	}
 	return quote.ShellLine(argv)
 }
@@ -138,9 +156,25 @@ type debouncer struct {
 	since   time.Time
 }
 
-// hasFoundAll reports whether the first discovery of the nodes is over.
-func (w *debouncer) hasFoundAll() bool {
-	return w.printed != nil || (w.pending != nil && w.pending.HasFoundAll())
+// discovery tells when the first discovery of the nodes is over. After that, reads of logs and hosts no longer count:
+// they go on for as long as a node is in trouble, and its page cannot wait.
+type discovery struct {
+	complete int // snapshots since nothing was looked for
+	began    time.Time
+}
+
+func (d *discovery) isOver(s *model.Snapshot) bool {
+	const enough = 3
+	d.began = cmp.Or(d.began, s.At)
+	switch {
+	case d.complete >= enough || s.At.Sub(d.began) >= collector.SettleLimit:
+		return true
+	case s.Discovering() || slices.ContainsFunc(s.Nodes, (*model.Node).Connecting):
+		d.complete = 0
+	case d.complete > 0 || !s.Looking:
+		d.complete++
+	}
+	return d.complete >= enough
 }
 
 // changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.

@@ -180,7 +180,8 @@ func (r *resolver) balancers(ask passwordSource) error {
 		}
 		r.target.addBalancerPassword(s, password)
 		if b.Password != nil && r.doc.readable {
-			r.target.Warnings = append(r.target.Warnings, where+" has a password that can be read by others; chmod 600 "+r.doc.path)
+			r.target.Warnings = append(r.target.Warnings,
+				where+" has a password that can be read by others; "+r.doc.howToHide())
 		}
 		if err := r.balancerTLS(b, where, s); err != nil {
 			return err

@@ -24,7 +24,7 @@ type ClusterReport struct {
 	Err      error    // prevents any connection attempt
 }
 
-// Check reads config.toml (the default one if named is "") and resolves each cluster as at startup, without connecting
+// Check reads config.toml (the user's own if named is "") and resolves each cluster as at startup, without connecting
 // or running a password_command. It returns an error if the file itself is invalid; errors in what a cluster refers to
 // go into its report.
 func Check(env Env, named string) (*Report, error) {
@@ -47,6 +47,12 @@ func Check(env Env, named string) (*Report, error) {
 		c.Err = cmp.Or(d.checkNotStray(name), err)
 		if c.Err == nil {
 			c.Summary, c.Warnings, c.Target = t.summary(), slices.Concat(t.Warnings, hook), t
+		}
+		if c.Err == nil && t.IsShared() {
+			c.Warnings = slices.Clone(t.Warnings)
+			for _, fault := range t.ServiceFaults(env) {
+				c.Warnings = append(c.Warnings, fault.Text+": "+fault.Fix)
+			}
 		}
 		r.Clusters = append(r.Clusters, c)
 	}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"os"
 	"regexp"
 	"strings"
 
@@ -18,7 +17,7 @@ import (
 type savedFile struct {
 	path     string
 	saved    []byte
-	readable bool // by group or others
+	readable bool // by others than the team
 
 	doc      *document // nil if there is a mistake
 	mistake  error
@@ -32,9 +31,9 @@ type section struct {
 	lines   int
 }
 
-// readFile reads config.toml: the file that the user named, which must exist, or the usual one. It returns last, which
-// may be nil, if nothing has changed since that was read.
-func readFile(env Env, named string, last *savedFile) (*savedFile, error) {
+// readFile reads config.toml: the file that the user named, which must exist, or the usual one. It returns one of last
+// if nothing has changed since that was read.
+func readFile(env Env, named string, last []*savedFile) (*savedFile, error) {
 	path, none := cmp.Or(env.expand(named, ""), Path(env)), &savedFile{doc: &document{}}
 	if path == "" {
 		return none, nil
@@ -49,23 +48,26 @@ func readFile(env Env, named string, last *savedFile) (*savedFile, error) {
 		return none, nil
 	case missing:
 		return nil, &Error{What: "cannot read the configuration", Err: err, Hint: "galeratop config init creates one"}
+	case errors.Is(err, fs.ErrPermission) && IsTeamFile(path):
+		hint := ShareCommand(path, "640")
+		if !statefile.Package.HasMember() {
+			hint = statefile.Package.HowToJoin()
+		}
+		return nil, &Error{What: "cannot read the configuration", Err: err, Hint: hint}
 	case err != nil:
 		return nil, &Error{What: "cannot read the configuration", Err: err}
 	}
 	f := &savedFile{path: path, saved: data, readable: othersCanRead(path)}
-	if last != nil && last.path == path && last.readable == f.readable && bytes.Equal(last.saved, data) {
-		return last, nil
+	for _, old := range last {
+		if old != nil && old.path == path && old.readable == f.readable && bytes.Equal(old.saved, data) {
+			return old, nil
+		}
 	}
 	f.doc, f.mistake = f.parse(data)
 	if f.mistake != nil {
 		f.sections = sectionsOf(data)
 	}
 	return f, nil
-}
-
-func othersCanRead(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().Perm()&0o077 != 0
 }
 
 func (f *savedFile) parse(text []byte) (*document, error) {

@@ -3,6 +3,7 @@ package config
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -10,40 +11,42 @@ import (
 // cluster's section does not affect the others. The zero value is ready for use.
 type Fleet struct {
 	mutex sync.Mutex
-	last  *savedFile
+	last  []*savedFile
 }
 
-func (fl *Fleet) read(env Env, named string) (*savedFile, error) {
+func (fl *Fleet) read(env Env, named string) ([]*savedFile, error) {
 	fl.mutex.Lock()
 	defer fl.mutex.Unlock()
-	file, err := readFile(env, named, fl.last)
-	fl.last = file
-	return file, err
+	files, err := readFiles(env, named, fl.last)
+	fl.last = files
+	return files, err
 }
 
 func (fl *Fleet) load(env Env, named, cluster string) (*document, error) {
-	file, err := fl.read(env, named)
+	files, err := fl.read(env, named)
 	if err != nil {
 		return nil, err
 	}
-	return file.alone(cluster)
+	d, err := fileFor(files, cluster).alone(cluster)
+	if err != nil {
+		return nil, err
+	}
+	return withOwnKeys(d, files)
 }
 
 // Names lists the clusters in alphabetical order, including those whose own sections have a mistake.
 func (fl *Fleet) Names(env Env, named string) ([]string, error) {
-	file, err := fl.read(env, named)
+	files, err := fl.read(env, named)
 	if err != nil {
 		return nil, err
 	}
-	d, err := file.alone("")
+	d, err := files[0].alone("")
 	if err != nil {
 		return nil, err
 	}
 	names := slices.Clone(d.names)
-	for _, s := range file.sections {
-		if s.cluster != "" {
-			names = append(names, s.cluster)
-		}
+	for _, file := range files {
+		names = append(names, file.clusters()...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names), nil
@@ -66,19 +69,28 @@ func (fl *Fleet) Resolve(ctx context.Context, f Flags, env Env, cluster string) 
 
 // loadFor loads config.toml for a command. If that names a cluster, a mistake in another one's section is only a warning.
 func loadFor(env Env, f *Flags) (d *document, warnings []string, err error) {
-	file, err := readFile(env, f.ConfigFile, nil)
+	files, err := readFiles(env, f.ConfigFile, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	if file.mistake == nil || len(f.Args) != 1 {
-		return file.doc, nil, file.mistake
+	d, warnings, err = fileFor(files, strings.Join(f.Args, " ")).forCommand(f)
+	if err != nil {
+		return nil, nil, err
 	}
-	d, err = file.alone(f.Args[0])
+	d, err = withOwnKeys(d, files)
+	return d, warnings, err
+}
+
+func (f *savedFile) forCommand(flags *Flags) (d *document, warnings []string, err error) {
+	if f.mistake == nil || len(flags.Args) != 1 {
+		return f.doc, nil, f.mistake
+	}
+	d, err = f.alone(flags.Args[0])
 	switch {
 	case err != nil:
 		return nil, nil, err
-	case d.config.Clusters[f.Args[0]] == nil: // it may be the cluster whose header is wrong
-		return nil, nil, file.mistake
+	case d.config.Clusters[flags.Args[0]] == nil: // it may be the cluster whose header is wrong
+		return nil, nil, f.mistake
 	}
-	return d, []string{file.mistake.Error()}, nil
+	return d, []string{f.mistake.Error()}, nil
 }

@@ -151,7 +151,7 @@ func (t *Target) Follow(tell func(string)) func() pager.Settings {
 		}
 		d := cmp.Or(r.file, t.doc)
 		limits := cmp.Or(d.config.Clusters[t.Cluster], &clusterConfig{}).limits(time.Now())
-		return pager.Settings{Policy: d.policy(), Limits: limits, OnFinding: d.config.OnFinding}
+		return pager.Settings{Policy: d.paging().policy(), Limits: limits, OnFinding: d.paging().config.OnFinding}
 	}
 }
 

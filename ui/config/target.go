@@ -169,7 +169,7 @@ func Resolve(ctx context.Context, f Flags, env Env) (*Target, error) {
 func ResolveGlobal(f Flags, env Env) (*Target, error) {
 	d, err := new(Fleet).load(env, f.ConfigFile, "")
 	r := &resolver{flags: &f, env: env, doc: cmp.Or(d, &document{}), cluster: &clusterConfig{}, target: &Target{}}
-	r.merged = merge(f.layer(), r.doc.topLayer(), envLayer(env)) // in case an option file cannot be read
+	r.merged = merge(f.layer(), r.doc.topLayers(), envLayer(env)) // in case an option file cannot be read
 	err = cmp.Or(err, r.readLayers())
 	maps.DeleteFunc(r.merged, func(name string, _ setting) bool { return !optionNamed(name).own })
 	err = cmp.Or(err, r.merged.validate())
@@ -266,7 +266,7 @@ func (r *resolver) readLayers() error {
 		}
 	}
 	r.layers = []layer{
-		r.flags.layer(), r.clusterLayer(), r.doc.topLayer(), loginLayer, fileLayer, environment,
+		r.flags.layer(), r.clusterLayer(), r.doc.topLayers(), loginLayer, fileLayer, environment,
 	}
 	r.merged = merge(r.layers...)
 	return nil
@@ -316,7 +316,7 @@ func (r *resolver) fill() {
 	t.doc = r.doc
 	t.Production, t.Limits = r.cluster.Production, r.cluster.limits(time.Now())
 	t.ReadOnly, _ = m.flag("read-only")
-	t.Commands, t.OnFinding = r.doc.config.Commands, r.doc.config.OnFinding
+	t.Commands, t.OnFinding = r.doc.commands(), r.doc.paging().config.OnFinding
 	t.Privacy, _ = m.flag("privacy")
 	t.Bell, _ = m.flag("bell")
 	t.ASCII, _ = m.flag("ascii")
@@ -331,7 +331,7 @@ func (r *resolver) fill() {
 	t.HostNames = maps.Clone(r.cluster.HostNames)
 	t.Manager = model.ManagerKind(deref(r.cluster.Manager))
 	t.Service = r.cluster.Service.words()
-	t.Recording = r.env.expand(deref(r.cluster.Recording), filepath.Dir(r.doc.path))
+	t.Recording = r.recording()
 	if address := r.cluster.HistoryURL; address != nil {
 		t.History, _ = prometheus.New(*address) // already validated
 	}
@@ -466,7 +466,8 @@ func (r *resolver) credentials(ask passwordSource) error {
 		"history_url": t.History != nil && t.History.HasCredentials(),
 	} {
 		if r.doc.readable && value {
-			t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, key)+" can be read by others; chmod 600 "+r.doc.path)
+			t.Warnings = append(t.Warnings,
+				r.doc.where("clusters", r.name, key)+" can be read by others; "+r.doc.howToHide())
 		}
 	}
 	if r.cluster.PasswordCommand == nil || fromFlags {

@@ -106,9 +106,10 @@ type document struct {
 	config   fileConfig
 	names    []string // of the clusters, in alphabetical order
 	keys     keyIndex
-	saved    []byte   // as the file has it
-	readable bool     // by group or others
-	warnings []string // about other sections than the one in use
+	saved    []byte    // as the file has it
+	readable bool      // by others than the team
+	own      *document // the user's, if this is the services' file; may be nil
+	warnings []string  // about other sections than the one in use
 }
 
 // keySep joins the parts of a key to a map key; TOML allows no such character in a key.

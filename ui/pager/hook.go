@@ -42,13 +42,14 @@ type Event struct {
 	ProblemChange Change `json:"problem_change,omitempty"`
 	Worsenings    *int   `json:"worsenings,omitempty"` // of that problem, so far; on every page
 	Console       string `json:"console"`              // the command that opens it
+	Host          string `json:"host,omitempty"`       // on which that command, and those of the finding, run
 }
 
 // Hook runs the on_finding program for each finding that appears, gets worse or ends, and for each page. It
 // never blocks polling.
 type Hook struct {
 	settings func() Settings
-	console  string
+	target   string
 	timeout  time.Duration // for one run
 	grace    time.Duration // for draining the queue on exit
 	warnf    func(format string, args ...any)
@@ -66,12 +67,12 @@ type Hook struct {
 	cancel                 context.CancelFunc
 }
 
-// StartHook keeps the pages in a file, unless its path is "". console is the command that opens the cluster's console.
+// StartHook keeps the pages in a file, unless its path is "". target are the words that name the cluster to a command.
 // Warnings, and what the program says, go to stderr.
-func StartHook(ctx context.Context, stderr io.Writer, settings func() Settings, console, path string) *Hook {
+func StartHook(ctx context.Context, stderr io.Writer, settings func() Settings, target, path string) *Hook {
 	var warning sync.Mutex
 	c := &Hook{
-		settings: settings, console: console, timeout: 30 * time.Second, grace: 5 * time.Second,
+		settings: settings, target: target, timeout: 30 * time.Second, grace: 5 * time.Second,
 		queue: make(chan Event, maxQueuedEvents), turn: make(chan struct{}, 1),
 		stopping: make(chan struct{}), done: make(chan struct{}), stored: make(chan struct{}),
 		relay: func(line string) {
@@ -169,7 +170,8 @@ func (c *Hook) tell(ctx context.Context, e *Event) error {
 	if len(argv) == 0 {
 		return nil
 	}
-	e.Console = c.console
+	e.nameCluster(c.target)
+	e.Host, _ = os.Hostname() // then it is left out
 	err := c.run(ctx, argv, e)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == exitRejected {
 		c.warnf("%s says that the message about %s is rejected, so it is not sent again", argv[0], e.Finding.Rule)

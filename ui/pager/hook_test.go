@@ -161,7 +161,7 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		},
 	} {
 		script := []string{"env", "no_proxy=*", "python3", "../../packaging/monitoring/notify.py"}
-		hook := StartHook(t.Context(), t.Output(), running(append(script, c.args...)...), "galeratop shop", "")
+		hook := StartHook(t.Context(), t.Output(), running(append(script, c.args...)...), "shop", "")
 		hook.grace = time.Minute
 		hook.Compare(findingsAt(3), "shop")
 		hook.Compare(findingsAt(), "shop")

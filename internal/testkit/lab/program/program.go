@@ -13,12 +13,14 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/safe"
+	"github.com/galeratop/galeratop/internal/statefile"
 )
 
 const asProgram = "GALERATOP_TEST_RUN"
 
 // Main is the TestMain of a package that runs galeratop. With cli.Main, the test binary stands in for the program.
 func Main(m *testing.M, main func() int) {
+	statefile.Package = statefile.Team{} // this machine may have it
 	if os.Getenv(asProgram) != "" {
 		injectPanics()
 		os.Exit(main())
