@@ -60,7 +60,7 @@ func TestNoScreenIsReassuringAboutWhatGotWorseOrIsUnknown(t *testing.T) {
 	for _, c := range []struct{ scenario, once, pane, then string }{
 		{"split-brain", "SPLIT BRAIN", "2", "by SST only"},
 		{"split-brain", "SPLIT BRAIN", "8", "superseded after"},
-		{"gcomm", "second cluster", "2", "check its wsrep_cluster_address"},
+		{"gcomm", "would bootstrap again is unknown", "2", "check its wsrep_cluster_address"},
 		{"full-crash", "Running: unknown", "2", "unknown: no Primary node answers"},
 		{"metadata-lock", ", idle in a transaction", "1", "kill: select a thread"},
 	} {

@@ -62,10 +62,10 @@ func (t Team) IsGroupOf(info fs.FileInfo) bool {
 	return exists && ok && int(stat.Gid) == gid
 }
 
-// isSetUp reports whether the state directory is there for all of the group, and for nobody else.
+// isSetUp reports whether the state directory is there for all of the group, and nobody else can write to it.
 func (t Team) isSetUp() bool {
 	info, err := os.Lstat(t.Dir())
-	return err == nil && info.IsDir() && info.Mode().Perm() == 0o770 && t.IsGroupOf(info)
+	return err == nil && info.IsDir() && info.Mode().Perm()&0o772 == 0o770 && t.IsGroupOf(info)
 }
 
 // has reports whether a path is in the state directory, or is that.
@@ -77,7 +77,9 @@ func (t Team) has(path string) bool {
 // DirOf has it, outside the group, or if XDG_STATE_HOME names another place than the usual one.
 func SharedDirOf(stateHome, home string) string {
 	own := DirOf(stateHome, home)
-	if own == DirOf("", home) && Package.isSetUp() && Package.HasMember() {
+	isUsual := own == DirOf("", home)
+	// A directory with a wrong mode counts too: its errors say so, and a private one would hide that nothing is shared.
+	if _, err := os.Lstat(Package.Dir()); isUsual && !errors.Is(err, fs.ErrNotExist) && Package.HasMember() {
 		return Package.Dir()
 	}
 	return own
@@ -110,15 +112,15 @@ func Protect(f *os.File) error {
 	if err != nil {
 		return err
 	}
-	mode := fs.FileMode(0o600)
+	private, shared := fs.FileMode(0o600), fs.FileMode(0o660)
 	if info.IsDir() {
-		mode = 0o700
+		private, shared = 0o700, 0o770
 	}
 	if Package.has(f.Name()) {
-		return Package.handOver(f, info, mode|mode>>3)
+		return Package.handOver(f, info, shared)
 	}
 	if info.Mode().Perm()&0o077 != 0 {
-		return f.Chmod(mode)
+		return f.Chmod(private)
 	}
 	return nil
 }

@@ -24,8 +24,11 @@ func TestOnlyADirectoryOfTheGroupAloneIsShared(t *testing.T) {
 	if err := os.Chmod(team.Dir(), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if got := statefile.SharedDirOf("", home); got != own {
-		t.Errorf("a directory that anybody can write gives %s; want %s", got, own)
+	_, err := statefile.File[int]{Path: filepath.Join(statefile.SharedDirOf("", home), "n")}.Update(func(*int) bool {
+		return true
+	})
+	if _, refused := errors.AsType[*statefile.OwnerError](err); !refused {
+		t.Errorf("a directory that anybody can write gives %v; want a refusal", err)
 	}
 }
 

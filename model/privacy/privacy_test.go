@@ -29,7 +29,7 @@ var public = []string{
 	"Unseen.ID", "Unseen.What", "Unseen.Nodes", "Unseen.Source",
 	"SourceReading.Source", "SourceReading.State", "SourceReading.Grant",
 	"NodeWork.Phase", "Standing.", "Dir.", "ResourceLimit.Of", "ResourceLimit.Name",
-	"Step.Nodes", "Step.Effect",
+	"Step.Nodes", "Step.Effect", "Finding.AcknowledgedBy",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",
 	"Source.Connection", "Source.Host", "Source.GotGTID", "Source.DoneGTID", "Source.FailedGTID", "Source.RelayFile", "Source.Filters", "Source.LateBy",

@@ -58,7 +58,7 @@ func partOf(name string) part {
 		rest, found := strings.CutSuffix(name, ending)
 		return found && (rest == "" || strings.HasSuffix(rest, "_") || strings.HasSuffix(rest, "."))
 	}
-	for p := whole; p <= inStatement; p++ {
+	for _, p := range []part{whole, arguments, urlSecrets, inStatement} {
 		if slices.ContainsFunc(endings[p], endsWith) {
 			return p
 		}

@@ -43,11 +43,29 @@ func (b *bundle) readLogs(ctx context.Context) {
 			b.unreadLogs = append(b.unreadLogs, n.Name)
 			continue
 		}
-		b.addLog(n.Name, logs[i])
-		b.addWarnings(n.Name, logs[i])
+		clean := withoutSecrets(*logs[i])
+		b.addLog(n.Name, clean)
+		b.addWarnings(n.Name, clean)
 		sources = append(sources, timeline.Fetched(n.Name, logs[i].Text, logs[i].Zone, logs[i].Truncated))
 	}
 	b.addLogEntries(ctx, sources)
+}
+
+// withoutSecrets is for lines that are copied. Those that become events are cleaned by their reader.
+func withoutSecrets(log host.History) *host.History {
+	var out strings.Builder
+	var cleaner errorlog.Cleaner
+	for line := range strings.Lines(log.Text) {
+		line = strings.TrimRight(line, "\r\n")
+		_, text, stamped := errorlog.CutTime(line, log.Zone)
+		if !stamped {
+			text = line
+		}
+		clean := cleaner.Clean(errorlog.Line{Text: text, Stamped: stamped}, 0)
+		out.WriteString(line[:len(line)-len(text)] + clean.Text + "\n")
+	}
+	log.Text = out.String()
+	return &log
 }
 
 // addLog adds the log lines that fall within the bundle's period.

@@ -104,7 +104,7 @@ func runDoctor(
 
 // examineServices judges the files of a shared cluster as the services' user will see them.
 func examineServices(t *config.Target, env config.Env) []doctor.Node {
-	if !t.IsShared() {
+	if t = t.OfServices(env); t == nil {
 		return nil
 	}
 	const id = "service-files"

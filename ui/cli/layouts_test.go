@@ -8,7 +8,7 @@ import (
 )
 
 func TestListsAreRememberedForTheirClusterAndNotForADemo(t *testing.T) {
-	state := stateDir{path: t.TempDir()}
+	state := stateDir{own: t.TempDir()}
 	opened := func(s consoleSetup) (o console.Options) {
 		s.state = state
 		s.persistLayouts(&o)
@@ -30,7 +30,7 @@ func TestListsAreRememberedForTheirClusterAndNotForADemo(t *testing.T) {
 }
 
 func TestTheChosenThemeIsRememberedUnlessOneIsConfigured(t *testing.T) {
-	s := consoleSetup{state: stateDir{path: t.TempDir()}}
+	s := consoleSetup{state: stateDir{own: t.TempDir()}}
 	opened := func(configured string) console.Options {
 		o := console.Options{Theme: configured}
 		s.rememberTheme(&o)

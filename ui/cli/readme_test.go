@@ -35,7 +35,7 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "--ssh db1", scenario: "ddl-stall", shows: "ALTER", quit: "q"},
 		{line: "top --ssh --since 02:50 --until 03:10 db1", shows: "orders"},
 		{line: "salvage -o lost", shows: "recover", code: exitUsage}, // nothing was saved
-		{line: "logs --ssh db1", shows: "foo=secret"},
+		{line: "logs --ssh db1", shows: "'foo="},
 		{line: "verify --ssh db1", shows: "are equal", code: 1}, // one table is MyISAM
 	}
 	printed := program.PrintedCommands(t, "../../README.md", "../../docs/emergency.md")

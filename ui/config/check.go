@@ -48,7 +48,7 @@ func Check(env Env, named string) (*Report, error) {
 		if c.Err == nil {
 			c.Summary, c.Warnings, c.Target = t.summary(), slices.Concat(t.Warnings, hook), t
 		}
-		if c.Err == nil && t.IsShared() {
+		if c.Err == nil && IsTeamFile(d.path) {
 			c.Warnings = slices.Clone(t.Warnings)
 			for _, fault := range t.ServiceFaults(env) {
 				c.Warnings = append(c.Warnings, fault.Text+": "+fault.Fix)

@@ -25,8 +25,20 @@ type ServiceFault struct {
 	Unproven bool
 }
 
-// IsShared reports whether the target is a cluster of the services' file.
-func (t *Target) IsShared() bool { return t.Cluster != "" && IsTeamFile(t.doc.path) }
+// OfServices returns the cluster of the same name in the services' file, or nil. The user's own file may have one too.
+func (t *Target) OfServices(env Env) *Target {
+	if t.Cluster == "" || teamFile() == "" {
+		return nil
+	}
+	if IsTeamFile(t.doc.path) {
+		return t
+	}
+	d, err := new(Fleet).load(env, teamFile(), t.Cluster)
+	if err != nil || d.config.Clusters[t.Cluster] == nil {
+		return nil
+	}
+	return &Target{Cluster: t.Cluster, doc: d, origins: t.origins}
+}
 
 // ServiceFaults judges the files of a shared cluster as the services' user will see them. It runs nothing.
 func (t *Target) ServiceFaults(env Env) []ServiceFault {
@@ -38,6 +50,10 @@ func (t *Target) ServiceFaults(env Env) []ServiceFault {
 	env.Get, env.Home, env.User = nil, account.HomeDir, account.Username
 	view := &serviceView{account: account, env: env}
 	view.need("config.toml", t.doc.path, mayRead)
+	view.trusts(t.doc.path)
+	if wrong, is := errors.AsType[*statefile.OwnerError](statefile.CheckOwner(team.Dir())); is {
+		view.add(wrong.Error(), "do so as root")
+	}
 	view.need("the state directory", team.Dir(), mayRead|mayWrite|mayEnter)
 	view.program("on_finding", t.doc.config.OnFinding)
 	cluster := t.doc.config.Clusters[t.Cluster]
@@ -78,6 +94,17 @@ func (v *serviceView) add(text, fix string) {
 	v.faults = append(v.faults, ServiceFault{Text: text, Fix: fix})
 }
 
+// trusts checks the owner of a file that names commands.
+func (v *serviceView) trusts(path string) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return // need has said so
+	}
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok && stat.Uid != 0 && strconv.Itoa(int(stat.Uid)) != v.account.Uid {
+		v.add("the services refuse "+path+", which belongs to another user", ShareCommand(path, "640"))
+	}
+}
+
 // login finds a password that comes from the person's own files or environment.
 func (v *serviceView) login(ours *Target) {
 	theirs, err := resolve(&Flags{Args: []string{ours.Cluster}}, v.env, ours.doc, nil)
@@ -103,12 +130,22 @@ func (v *serviceView) program(key string, argv []string) {
 		v.need(key, path, mayRead)
 		v.need(key, v.find(key, interpreter), mayEnter)
 	}
-	readsAll := slices.Contains([]string{"notify.py", "cat"}, filepath.Base(path)) // others may create their files
+	mayCreate := !slices.ContainsFunc(argv, onlyReads)
 	for _, word := range argv[1:] {
-		if _, err := os.Stat(word); filepath.IsAbs(word) && (readsAll || !errors.Is(err, fs.ErrNotExist)) {
-			v.need(key, word, mayRead)
+		if _, value, isOption := strings.Cut(word, "=/"); isOption {
+			word = "/" + value
 		}
+		_, err := os.Stat(word)
+		if !filepath.IsAbs(word) || (mayCreate && errors.Is(err, fs.ErrNotExist)) {
+			continue
+		}
+		v.need(key, word, mayRead)
 	}
+}
+
+// onlyReads reports whether a program is known to need the files among its arguments.
+func onlyReads(program string) bool {
+	return slices.Contains([]string{"notify.py", "cat"}, filepath.Base(program))
 }
 
 // servicePath is the PATH that systemd gives a service.

@@ -159,7 +159,7 @@ func (d *document) howToHide() string {
 // ShareCommand returns the command that gives a file to the package's group, with a mode.
 func ShareCommand(path, mode string) string {
 	file := quote.ShellLine([]string{path})
-	return "sudo chgrp " + statefile.Package.Account + " " + file + " && sudo chmod " + mode + " " + file
+	return "sudo chown root:" + statefile.Package.Account + " " + file + " && sudo chmod " + mode + " " + file
 }
 
 // NotShared says why this user does not see the clusters of the services, if there are services; otherwise it is "".

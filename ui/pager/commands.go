@@ -2,24 +2,23 @@ package pager
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
 )
 
-// ourCommand matches the commands in advice that need a cluster, and the words that would follow them in other uses.
+// ourCommand matches the commands in advice that need a cluster, with the words after them that change the treatment.
 var ourCommand = lazy.Regexp(`\bgaleratop (check|ddl|doctor|equal|logs|recover|report|rolling|salvage|verify)\b` +
-	`( in again| --lost| --dismiss with the cluster| with the cluster)?`)
+	`( --ssh| --lost| in again)?( --dismiss)?( with the cluster| \(R\))?`)
 
 // withCluster returns a text whose commands run as they stand. target are the words that name the cluster.
 func withCluster(text, target string) string {
 	return ourCommand().ReplaceAllStringFunc(text, func(found string) string {
 		parts := ourCommand().FindStringSubmatch(found)
-		rest, _ := strings.CutSuffix(parts[2], " with the cluster")
-		if rest == " in again" || rest == " --lost" {
+		command, otherUse, flag := parts[1], parts[2], parts[3]
+		if otherUse != "" { // it has a target of its own, or is the sentence "galeratop logs in again"
 			return found
 		}
-		return "galeratop " + parts[1] + " " + target + rest
+		return "galeratop " + command + " " + target + flag
 	})
 }
 

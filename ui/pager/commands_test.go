@@ -9,6 +9,8 @@ func TestTheCommandsOfAPageNameTheCluster(t *testing.T) {
 		"Run galeratop salvage --dismiss with the cluster.": "Run galeratop salvage shop --dismiss.",
 		"Run galeratop salvage with the cluster, and wait.": "Run galeratop salvage shop, and wait.",
 		"galeratop logs in again, and galeratop checks it.": "galeratop logs in again, and galeratop checks it.",
+		"Use galeratop recover (R). It checks.":             "Use galeratop recover shop. It checks.",
+		"Use galeratop recover --ssh db1.":                  "Use galeratop recover --ssh db1.",
 		"Run galeratop forget db3.":                         "Run galeratop forget db3.",
 	} {
 		if got := withCluster(text, "shop"); got != want {

@@ -43,8 +43,8 @@ var (
 	suspect  = regexp.MustCompile(`pass|pwd|key|secret|token|auth|cred|url|cmd|command|proxy|init_|user`)
 	harmless = []string{
 		"external_user", "feedback_user_info", "file_key_management_filename", "init_file", "proxy_protocol_networks",
-		"innodb_ft_user_stopword_table", "proxy_user", "redirect_url", "report_user", "server_audit_excl_users",
-		"server_audit_incl_users", "ssl_key", "wsrep_ssl_key",
+		"have_rtree_keys", "innodb_ft_user_stopword_table", "proxy_user", "redirect_url", "report_user",
+		"server_audit_excl_users", "server_audit_incl_users", "ssl_key", "wsrep_ssl_key",
 	}
 )
 
