@@ -23,7 +23,7 @@ func TestReferenceOfActions(t *testing.T) {
 	// Actions that are in no menu have no name in the code.
 	names := map[string]string{
 		"kill-query": "Kill query (`x`)", "kill-connection": "Kill connection (`X`)", "set-variable": "Change a setting (`c`, `C`)",
-		"write-option-file":   "Write a setting to galeratop's option file, in a rolling restart",
+		"write-option-file":   "Write a setting to the option files, or move values that hide a line",
 		"restore-option-file": "Put the old option file back, in a rolling restart",
 		model.StopStatement:   "Kill all copies of a statement (`x` in Top queries)",
 		model.CloseIdle:       "Close the idle connections of an account (`a` on its finding)",

@@ -73,7 +73,7 @@ func refusal(s *model.Server, sql string, code uint16, text string) string {
 		const why = "The node is disconnected or the membership is changing, so the provider rejects this for now"
 		return fmt.Sprintf("%s (error %d: %s).", why, code, text)
 	case errValue:
-		return fmt.Sprintf("The server rejects the value for now (error %d: %s).", code, text)
+		return fmt.Sprintf("The server does not take this value (error %d: %s).", code, text)
 	case errType:
 		return fmt.Sprintf("The value has the wrong type for this setting (error %d: %s).", code, text)
 	case errReadOnly:

@@ -15,6 +15,13 @@ const (
 // RaiseConnections leads to the plan that sets max_connections.
 const RaiseConnections = "raise-connections"
 
+// WriteOptionFile changes option files. As a finding's action, it moves the values of galeratop's own file to the lines
+// that they hide.
+const WriteOptionFile = "write-option-file"
+
+// Retire is the action that takes a node out for good.
+const Retire = "retire"
+
 // Evict is the action that takes out a member which keeps stalling the others.
 const Evict = "evict"
 

@@ -30,6 +30,8 @@ type Found struct {
 	SSTPassword *bool          `json:"-"` // whether its option files have one; nil if they were not read
 	Zone        *Zone          `json:"-"`
 	StartFaults []StartFault   `json:"-"` // of the next start, or of the next SST
+	Files       *FileSettings  `json:"-"` // nil if its option files were not read
+	RetireLeft  bool           `json:"-"`
 	Unwritable  []string       `json:"-"` // in the data directory
 	Copies      []KeptCopy     `json:"-"` // beside the data directory, the oldest first
 	Limited     []AccountLimit `json:"-"` // by galeratop, in its cluster
@@ -49,6 +51,20 @@ type Found struct {
 	// Origins are by the host and port that the server sees.
 	Origins map[string]ClientOrigin `json:"-"`
 }
+
+// FileSettings is what a node's option files would make of its next start.
+type FileSettings struct {
+	Written []string          // the variables and provider options that they set
+	Next    map[string]string // the values of those, and of all others that are known
+	Changes []SettingChange   // of running values
+	Hiding  []HidingLine
+}
+
+// SettingChange is a running value that a restart would change.
+type SettingChange struct{ Name, Now, Next string }
+
+// HidingLine is an option in a file of galeratop's that overrides a line in another file.
+type HidingLine struct{ Option, File string }
 
 // MostOtherTables is how many tables of other engines than InnoDB are listed.
 const MostOtherTables = 20

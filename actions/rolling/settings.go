@@ -61,7 +61,7 @@ func (a *Assistant) describeSettings(out *steps.Move, s *model.Snapshot, o *Orde
 	f := o.forecastSettings(s, a.viewReadings())
 	out.Lost, out.Will = append(f.Risks(), out.Lost...), append(f.Effects(), out.Will...)
 	if o.Setting != nil {
-		out.Will = slices.Insert(out.Will, 1, "Each node gets the value in "+settings.OwnFile+" just before its restart. "+
+		out.Will = slices.Insert(out.Will, 1, "Each node gets the value in its option files just before its restart. "+
 			"If it fails to start, it gets its old file back, and no further node is touched.")
 	}
 }

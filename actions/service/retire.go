@@ -24,7 +24,7 @@ import (
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
-const retireID = "retire"
+const retireID = model.Retire
 
 var retireRow = &hostRow{
 	id: retireID, name: "Retire", title: "Retire {node}: take it out of the cluster for good",
@@ -219,4 +219,22 @@ func (w *hostWork) forget(file roster.File, now time.Time) error {
 		return refused == nil
 	})
 	return cmp.Or(err, refused)
+}
+
+// RetireLeft reports whether the last run on a node was a retirement that ended half way.
+func RetireLeft(history *actions.History, n *model.Node, now time.Time) bool {
+	onNode := func(s actions.PastStep) bool { return s.RanOn(n.Name, n.Address) }
+	begun := func(s actions.PastStep) bool {
+		return s.Stage != actions.Waiting.String() && s.Stage != actions.Stopped.String()
+	}
+	for _, r := range slices.Backward(history.Runs) {
+		if !slices.ContainsFunc(r.Steps, onNode) || !slices.ContainsFunc(r.Steps, begun) {
+			continue
+		}
+		// A node that serves again, or still does after an hour, is wanted.
+		isWanted := n.Synced() && (n.Restart.After(r.Last) || now.Sub(r.Last) > time.Hour)
+		isOver := r.Ended || !r.Alive(now)
+		return r.Action == retireID && r.Stage != actions.Done.String() && isOver && !isWanted
+	}
+	return false
 }

@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestRetireIsRefusedOnlyWhereItCostsServiceOrData(t *testing.T) {
@@ -41,5 +43,28 @@ func TestRetireMakesEachAddressFromTheRealList(t *testing.T) {
 	isEmpty := func(line string) bool { return strings.Contains(line, "// ") || strings.Contains(line, "//:") }
 	if len(got) != 2 || slices.ContainsFunc(got, isEmpty) {
 		t.Errorf("got %q, want two lists, and no empty one", got)
+	}
+}
+
+func TestARetirementIsUnfinishedUntilALaterRunOrAReturn(t *testing.T) {
+	now := time.Now()
+	run := func(action string, stage actions.Stage) actions.PastRun {
+		steps := []actions.PastStep{{Node: "db1", Stage: stage.String()}}
+		return actions.PastRun{Action: action, Steps: steps, Last: now, Ended: true, Stage: stage.String()}
+	}
+	cut := run(retireID, actions.NotYet)
+	for name, c := range map[string]struct {
+		runs []actions.PastRun
+		want bool
+	}{
+		"cut":           {[]actions.PastRun{cut}, true},
+		"then refused":  {[]actions.PastRun{cut, run(Start, actions.Stopped)}, true},
+		"then started":  {[]actions.PastRun{cut, run(Start, actions.Done)}, false},
+		"then finished": {[]actions.PastRun{cut, run(retireID, actions.Done)}, false},
+		"never begun":   {[]actions.PastRun{run(retireID, actions.Stopped)}, false},
+	} {
+		if got := RetireLeft(&actions.History{Runs: c.runs}, &model.Node{Name: "db1"}, now); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
 	}
 }

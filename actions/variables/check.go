@@ -76,7 +76,7 @@ func (c *settingCase) known() actions.Check {
 	return c.every("the current "+c.subject.name+" is known", func(n *model.Node) actions.Check {
 		a, ok := c.subject.current(n)
 		if ok {
-			return actions.Check{Verdict: actions.Met, Evidence: displayValue(a.Value)}
+			return actions.Check{Verdict: actions.Met, Evidence: c.subject.shown(a.Value)}
 		}
 		if s := n.Sample.Slow.Settings; s != nil && len(s.Rows) > 0 {
 			return actions.Check{Verdict: actions.Failed, Code: "no-such-setting", Evidence: "there is no setting " + c.subject.name}
@@ -114,7 +114,7 @@ func (c *settingCase) validValue() actions.Check {
 		if err != nil {
 			return actions.Check{Verdict: actions.Failed, Code: "bad-value", Evidence: err.Error()}
 		}
-		return actions.Check{Verdict: actions.Met, Evidence: displayValue(to)}
+		return actions.Check{Verdict: actions.Met, Evidence: c.subject.shown(to)}
 	})
 }
 
@@ -124,8 +124,8 @@ func (t *settingSubject) wanted(node string) string {
 		return target.to
 	}
 	for _, f := range t.files {
-		if t.remove && f.Node == node && f.after.Set {
-			return f.after.Value
+		if t.remove && f.Node == node && f.after.isSet {
+			return f.nextValue()
 		}
 	}
 	return t.value
@@ -178,6 +178,23 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 		return actions.Require(true, text, "not immediately, but it has a risk")
 	}
 	return actions.Require(true, text, "no rule objects to it")
+}
+
+// hasUnit asks about a size that looks as if its unit was forgotten. A server takes most of those.
+func (c *settingCase) hasUnit() actions.Check {
+	t, typed := c.subject, model.ParseNum(c.subject.value)
+	found := c.every("no unit seems to be missing", func(n *model.Node) actions.Check {
+		a, _ := t.current(n)
+		if !typed.Known || typed.V == 0 || typed.V > settings.ParseSize(a.Value).V/1000 {
+			return actions.Check{Verdict: actions.Met}
+		}
+		why := t.value + " means " + t.value + " bytes, and it is " + t.shown(a.Value) + " now. Did you mean " +
+			t.value + "M or " + t.value + "G?"
+		return actions.Check{Verdict: actions.Failed, Code: "no-unit", Evidence: why}
+	})
+	const harm = "The size shrinks to less than a thousandth."
+	found.Waivers = []actions.Waiver{{Risk: harm, Words: t.value + " bytes", Deliberate: true}}
+	return found
 }
 
 const bufferPool = "innodb_buffer_pool_size"

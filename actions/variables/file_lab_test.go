@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
@@ -31,9 +32,11 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 	forecast := func() []settings.Change {
 		readSettings(console)
 		n := console.Latest().Node(id)
-		_, written, err := readOwn(t.Context(), console.Hosts(), n)
-		actiontest.Must(t, err)
-		return settings.AtRestart(n, written.Values)
+		written := console.Hosts().Files(t.Context(), []*model.Node{n})[0].Options
+		if !written.Known() {
+			t.Fatal(written.Unknown)
+		}
+		return settings.AtRestart(n, written.Value.Values)
 	}
 	if changes := forecast(); len(changes) > 0 {
 		t.Errorf("a restart of an untouched node is said to change %+v", changes)

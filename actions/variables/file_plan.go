@@ -2,17 +2,22 @@ package variables
 
 import (
 	"cmp"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/privacy"
+	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
 // edit returns what the order asks of a node's file. A size stays as it was typed, which is easier to read there.
 func (t *settingSubject) edit(n *model.Node) Edit {
-	e := Edit{Name: t.name, Value: t.value, Remove: t.remove}
+	e := Edit{Name: t.name, Value: t.value, Remove: t.remove, moves: t.moves}
 	a, _ := t.current(n)
 	if value, err := normalize(t.name, t.value, a.Value); err == nil && !sizeForm.MatchString(t.value) {
 		e.Value = value
@@ -30,18 +35,59 @@ func (t *settingSubject) fileAt(step *actions.Step) *fileTarget {
 
 // lasts requires that the value would be in effect after a restart, and that the server would start.
 func (c *settingCase) lasts() actions.Check {
-	const text = "preflight accepts the option files, and none overrides the value"
 	for _, n := range c.nodes {
 		i := slices.IndexFunc(c.subject.files, func(f *File) bool { return f.Node == n.ID })
 		if i < 0 {
-			return actions.Require(false, text, n.Name+" has joined since this was chosen: start over").
+			return actions.Require(false, lastsText, n.Name+" has joined since this was chosen: start over").
 				RefusedAs("component-changed")
 		}
-		if why := c.subject.files[i].Refusal; why != nil {
-			return actions.Require(false, text, why.Text).RefusedAs(why.Code)
+		f := c.subject.files[i]
+		if f.Refusal != nil {
+			return f.check(n.Name)
+		}
+		isLimited := numeralForm.MatchString(f.start) && !settings.IsAsTyped(c.subject.name, f.start, f.line.Value())
+		if c.subject.restarts && isLimited {
+			why := n.Name + " would start with " + c.subject.shown(f.start) + " instead"
+			return actions.Require(false, lastsText, why).RefusedAs(codeLimited)
 		}
 	}
-	return actions.Require(true, text, "on "+actions.Names(c.nodes))
+	return actions.Require(true, lastsText, "on "+actions.Names(c.nodes))
+}
+
+const lastsText = "preflight accepts the option files, and nothing overrides the value"
+
+func (f *File) check(name string) actions.Check {
+	if f.Refusal != nil {
+		return actions.Require(false, lastsText, f.Refusal.Text).RefusedAs(f.Refusal.Code)
+	}
+	return actions.Require(true, lastsText, "on "+name)
+}
+
+// outsiders returns the members that "all nodes" includes, although no statement is sent to them.
+func (t *settingSubject) outsiders(s *model.Snapshot) []*model.Node {
+	if t.node != "" || t.undo {
+		return nil
+	}
+	primary := s.PrimaryIDs()
+	return model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool {
+		return !slices.Contains(primary, n.ID) && !n.Plain()
+	})
+}
+
+// nameOutsiders says what becomes of the nodes outside the Primary Component.
+func (c *settingCase) nameOutsiders(p *actions.Plan) {
+	t := c.subject
+	for _, n := range t.outsiders(c.Snapshot) {
+		f := lists.Find(t.files, func(f *File) bool { return f.Node == n.ID })
+		switch {
+		case f != nil && f.Refusal != nil:
+			p.AddRisk(humanize.Join(n.Name+" is left out, and keeps its old value.", f.Refusal.Text))
+		case f == nil || t.restarts:
+			p.AddRisk(n.Name + " is left out, and keeps its old value: it is not in the Primary Component.")
+		default:
+			p.AddEffect(n.Name + " is not in the Primary Component. It gets the change at its next start.")
+		}
+	}
 }
 
 // addFileSteps appends the edits. They come last, so that no file gets a value that a server has refused.
@@ -51,8 +97,8 @@ func (c *settingCase) addFileSteps(p *actions.Plan) {
 		t.edits = nil
 	}
 	for _, f := range t.files {
-		if n := c.Node(f.Node); n != nil && f.Own != nil && f.changes(t.edit(n)) {
-			t.edits = append(t.edits, &fileTarget{node: n.ID, edit: t.edit(n), shown: f})
+		if f.Refusal == nil && len(f.rewrites) > 0 {
+			t.edits = append(t.edits, &fileTarget{node: f.Node, edit: f.edit, shown: f})
 		}
 	}
 	for i, edit := range t.edits {
@@ -67,36 +113,82 @@ func (c *settingCase) describeFiles(p *actions.Plan) {
 	t := c.subject
 	switch {
 	case t.undo && len(t.edits) > 0:
-		p.AddEffect("The change to " + settings.OwnFile + " is taken back too.")
+		p.AddEffect("The change to the option files is taken back too.")
 	case t.files == nil && t.manager != "":
-		p.AddEffect(t.manager + " manages the option files, so none is changed. Its lines are shown afterwards, and the " +
-			"change is pending until the files agree.")
+		p.AddEffect(t.manager + " manages the option files, so none is changed. Its lines are shown afterwards.")
 	case t.files == nil:
 		p.AddEffect("The value lasts until the next restart of " + actions.Names(c.nodes) +
 			". The lines for the option files are shown afterwards.")
 	case len(t.edits) == 0:
 		p.AddEffect("The option files say so already.")
 	case t.remove:
-		next := cmp.Or(t.edits[0].shown.after.Value, "the default")
-		p.AddEffect("The running value stays. The next restart makes it " + displayValue(next) + ".")
+		next := cmp.Or(t.edits[0].shown.nextValue(), "the default")
+		p.AddEffect("The running value stays. The next restart makes it " + t.shown(next) + ".")
 	default:
-		c.describeOwnFile(p, t.edits[0].shown)
+		if m := t.files.Manager(); m.Name != "" {
+			p.AddRisk(m.Name + " manages option files here, as " + m.Sign + " shows. It may take the value away.")
+		}
+		describeRewrites(c.Snapshot, p, t.edits)
+		p.Verify = humanize.Join(p.Verify, verifyFile)
 	}
 }
 
-func (c *settingCase) describeOwnFile(p *actions.Plan, f *File) {
-	if manager, sign := c.subject.files.Manager(); manager != "" {
-		p.AddRisk(manager + " manages the option files, as " + sign + " shows. It may remove this file, and its own " +
-			"value has no effect until then.")
+// nextValue returns what the line in effect gives the setting after the edit, or "".
+func (f *File) nextValue() string {
+	if settings.IsOption(f.edit.Name) {
+		return f.after.text
 	}
-	p.AddEffect("The value lasts: it is written to " + f.Own.Path + ". No other file is changed.")
-	if f.before.Set && !f.Own.Text.Has(c.subject.name) {
-		p.AddEffect("It overrides " + displayValue(f.before.Value) + " in the other option files.")
+	return f.line.Value()
+}
+
+// describeRewrites shows each line that changes.
+func describeRewrites(s *model.Snapshot, p *actions.Plan, edits []*fileTarget) {
+	var same lists.Groups[string, string]
+	for _, t := range edits {
+		for _, r := range t.shown.rewrites {
+			same.Add(describeRewrite(r), humanize.And(s.NamesOf([]string{t.node})))
+		}
 	}
-	if settings.IsOption(c.subject.name) {
-		p.AddEffect("That file has to repeat the other files' wsrep_provider_options. If you change those, set this again.")
+	for _, text := range same.Keys {
+		p.AddEffect("On " + humanize.And(same.Of[text]) + ", " + text)
 	}
-	p.Verify = humanize.Join(p.Verify, verifyFile)
+}
+
+func describeRewrite(r settings.Rewrite) string {
+	switch {
+	case r.New == "":
+		return r.File + " is removed, and kept as " + path.Base(settings.Kept(r.File)) + "."
+	case r.Gone == nil:
+		return r.File + " gets " + shownLines(r.Added) + "."
+	case r.Added == nil:
+		return r.File + " loses " + shownLines(r.Gone) + "."
+	}
+	return r.File + " gets " + shownLines(r.Added) + " in place of " + shownLines(r.Gone) + "."
+}
+
+func describeWritten(all []settings.Rewrite) string {
+	sentences := make([]string, len(all))
+	for i, r := range all {
+		sentences[i] = r.File + " is changed."
+		if r.New == "" {
+			sentences[i] = r.File + " is removed."
+		}
+		if r.Old != "" {
+			sentences[i] += " The old one is " + path.Base(settings.Kept(r.File)) + "."
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// shownLines leaves out comments, which may say anything.
+func shownLines(lines []settings.Line) string {
+	shown := make([]string, len(lines))
+	for i, line := range lines {
+		option, _, _ := strings.Cut(line.Argument(), "=")
+		value := privacy.MaskSetting(line.Option(), secret.Value(line.Option(), line.Value()))
+		shown[i] = "`" + model.Printable(strings.TrimSuffix(option+" = "+value, " = "), 300) + "`"
+	}
+	return humanize.And(shown)
 }
 
 // Restarts returns the edit of a plan whose value needs a restart, and the nodes that lack the value. Such a plan is
@@ -118,10 +210,10 @@ func (c *settingCase) addRestartSteps(p *actions.Plan) {
 	t.targets, t.edits = nil, nil
 	for _, f := range t.files {
 		n := c.Node(f.Node)
-		if n == nil || f.Own == nil {
+		if n == nil || f.Refusal != nil || f.isOptional {
 			continue
 		}
-		if a, _ := t.current(n); settings.Agrees(t.name, a.Value, t.value) && !f.changes(t.edit(n)) {
+		if a, _ := t.current(n); settings.Agrees(t.name, a.Value, t.value) && len(f.rewrites) == 0 {
 			continue
 		}
 		edit := &fileTarget{node: n.ID, edit: t.edit(n), shown: f}
@@ -136,8 +228,16 @@ func (c *settingCase) needsRestart() bool {
 	t := c.subject
 	return !t.remove && !t.undo && slices.ContainsFunc(c.nodes, func(n *model.Node) bool {
 		a, _ := t.current(n)
-		return !settings.Agrees(t.name, a.Value, t.wanted(n.ID)) && (settings.IsStatic(t.name, &a) || t.outgrowsPool(n))
+		isFixed := settings.IsStatic(t.name, &a) || t.outgrowsPool(n) || t.countsNoAccounts(n)
+		return isFixed && !settings.Agrees(t.name, a.Value, t.wanted(n.ID))
 	})
+}
+
+// countsNoAccounts reports whether a MariaDB was started without max_user_connections, and so refuses any value.
+func (t *settingSubject) countsNoAccounts(n *model.Node) bool {
+	a, _ := t.current(n)
+	wasOff := t.name == "max_user_connections" && a.Value == "0" && a.Origin != model.OriginRuntime
+	return wasOff && n.Sample.Server.Flavour == model.FlavourMariaDB
 }
 
 // outgrowsPool reports whether a buffer pool would exceed what its server has reserved at the start. The server would

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
@@ -15,14 +17,14 @@ import (
 
 // The actions by which a rolling restart changes the option file of one node, and takes that back.
 const (
-	WriteFile   = "write-option-file"
+	WriteFile   = model.WriteOptionFile
 	RestoreFile = "restore-option-file"
 )
 
 func init() {
 	replan := func(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
 		t := p.Subject.(*fileTarget)
-		return PlanFile(s, session, p.Action, t.node, t.edit)
+		return t.plan(s, session, p.Action)
 	}
 	write := func(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 		return r.Plan.Subject.(*fileTarget).write(ctx, r.Runner)
@@ -41,12 +43,17 @@ type fileTarget struct {
 	node    string // ID
 	edit    Edit
 	shown   *File // what the plan has shown, or nil
-	written *File // what was installed, or nil
+	written *File // what was sent to the host, or nil. After a lost connection, it may not have arrived.
+	undoes  *File // for an undo: the write that it takes back
 }
 
 // PlanFile returns the plan of WriteFile or RestoreFile. Its step reads the host, and checks all that it depends on.
 func PlanFile(s *model.Snapshot, session actions.Session, id, node string, e Edit) *actions.Plan {
-	t := &fileTarget{node: node, edit: e}
+	return (&fileTarget{node: node, edit: e}).plan(s, session, id)
+}
+
+func (t *fileTarget) plan(s *model.Snapshot, session actions.Session, id string) *actions.Plan {
+	node, e := t.node, t.edit
 	p := &actions.Plan{
 		Action: id, Cluster: cmp.Or(session.Cluster, s.Cluster), Subject: t, Tick: s.Tick, Session: session, Host: node,
 		Level: session.Raise(actions.LevelNode), Verify: verifyFile,
@@ -62,7 +69,11 @@ func PlanFile(s *model.Snapshot, session actions.Session, id, node string, e Edi
 	p.Title, p.Word, p.Steps = "Change the option file of "+n.Name, actions.ConfirmName(s, n), []actions.Step{t.step(n, 0)}
 	if id == RestoreFile {
 		p.Title = "Give " + n.Name + " its old option file back"
-		p.Steps[0].Text = "restore " + settings.OwnFile + operations.KeptSuffix
+		p.Steps[0].Text = Edit{Name: e.Name, back: &said{}}.String()
+	}
+	if f := t.shown; f != nil {
+		p.Add(f.check(n.Name))
+		describeRewrites(s, p, []*fileTarget{t})
 	}
 	return p
 }
@@ -77,75 +88,145 @@ func notWritten(why *actions.Refusal) actions.Outcome {
 	return actions.Outcome{Stage: actions.Stopped, Code: why.Code, Text: humanize.Join("No file was changed.", why.Text)}
 }
 
-// write installs the edit if preflight accepts it, and takes it back unless the server's own tools then show it.
+// write begins by reading what is there, so it can be repeated after any failure. It takes the edit back unless the
+// server then shows it.
 func (t *fileTarget) write(ctx context.Context, r *actions.Runner) actions.Outcome {
 	n := r.Latest().Node(t.node)
 	f := readFile(ctx, r, n, t.edit)
 	switch {
 	case f.Refusal != nil:
 		return notWritten(f.Refusal)
-	case t.shown != nil && t.shown.before != f.before:
-		why := "someone else has changed " + t.edit.Name + " in the option files of " + n.Name
+	case len(f.rewrites) == 0:
+		return actions.Outcome{Stage: actions.Done, Text: "The option files say so already."}
+	case t.isOvertaken(f):
+		why := "someone else has changed " + cmp.Or(t.edit.Name, "a value") + " in the option files of " + n.Name
 		return notWritten(actions.NewRefusal(actions.CodeChangedByOther, why))
 	}
-	name, _ := r.Hosts().Of(n)
-	ran, err := operations.InstallOwnFile(ctx, r.Hosts().Transport, name, f.Own, f.text)
-	if err != nil {
-		return actions.Outcome{Stage: actions.Wrong, Text: humanize.Sentence(err.Error()), Ran: ran}
-	}
-	if err := f.readBack(ctx, r, n, t.edit); err != nil {
-		undone := t.restore(ctx, r)
-		text := humanize.Join(err.Error(), undone.Text)
-		return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: append(ran, undone.Ran...)}
-	}
 	t.written = f
-	text := f.Own.Path + " has " + t.edit.Name + " = " + displayValue(t.edit.Value) + "."
-	if t.edit.Remove {
-		text = f.Own.Path + " no longer has " + t.edit.Name + "."
-	}
-	return actions.Outcome{Stage: actions.Done, Text: text, Ran: ran}
-}
-
-func (f *File) readBack(ctx context.Context, r *actions.Runner, n *model.Node, e Edit) error {
-	way := r.Hosts().Transport
-	name, facts := r.Hosts().Of(n)
-	written, effective := host.ReadFileOptions(ctx, way, name, facts), host.ReadEffective(ctx, way, name, facts)
-	said := settings.FileSettingOf(written.Value.Values, e.Name)
+	ran, err := install(ctx, r, n, f.rewrites, settings.Kept)
 	switch {
-	case !written.Known() || !effective.Known():
-		return errors.New("the option files cannot be read back: " + cmp.Or(written.Unknown, effective.Unknown))
-	case len(effective.Value.Faults) > 0:
-		return errors.New("the server rejects its option files: " + effective.Value.Faults[0])
-	case !e.Remove && (!said.Set || !settings.Agrees(e.Name, e.Value, said.Value)):
-		return errors.New("the server would not take the value from " + f.Own.Path + ", but " + displayValue(said.Value))
+	case errors.Is(err, host.ErrFileChanged) && len(ran) == 1:
+		t.written = nil
+		return notWritten(actions.NewRefusal(actions.CodeChangedByOther, err.Error()+": try again"))
+	case err != nil:
+		const unknown = "The file is whole, but may be the old or the new one. Repeat the change, or undo it."
+		return actions.Outcome{Stage: actions.NotYet, Text: humanize.Join(err.Error(), unknown), Ran: ran}
 	}
-	return nil
+	effective := f.resolved(ctx, r.Hosts(), n)
+	if !effective.Known() {
+		text := humanize.Join("The file is written, but cannot be read back.", effective.Unknown)
+		return actions.Outcome{Stage: actions.NotYet, Text: text, Ran: ran}
+	}
+	if why := f.whyIneffective(&effective.Value); why != "" {
+		return t.takeBack(ctx, r, n, why, ran)
+	}
+	return actions.Outcome{Stage: actions.Done, Text: describeWritten(f.rewrites), Ran: ran}
 }
 
-// restore installs the file that the last change has kept.
+// isOvertaken reports whether the lines are no longer those that the person has seen.
+func (t *fileTarget) isOvertaken(now *File) bool {
+	sameLines := func(a, b settings.Rewrite) bool { return slices.Equal(a.Gone, b.Gone) }
+	switch {
+	case t.undoes != nil:
+		return !t.undoes.after.equals(now.before)
+	case t.shown == nil:
+		return false
+	case t.edit.moves:
+		return !slices.EqualFunc(t.shown.rewrites, now.rewrites, sameLines)
+	}
+	return t.shown.before != now.before
+}
+
+// install replaces files, up to the first that fails. kept says where an old file goes.
+func install(
+	ctx context.Context, r *actions.Runner, n *model.Node, all []settings.Rewrite, kept func(string) string,
+) (ran []string, _ error) {
+	name, _ := r.Hosts().Of(n)
+	for _, rewrite := range all {
+		ran = append(ran, "replace "+rewrite.File)
+		if err := operations.ReplaceOptionFile(ctx, r.Hosts().Transport, name, rewrite, kept(rewrite.File)); err != nil {
+			return ran, err
+		}
+	}
+	return ran, nil
+}
+
+// keepsNone leaves the kept file as it is, so that a return to it can be repeated.
+func keepsNone(string) string { return "" }
+
+func (f *File) whyIneffective(now *host.Effective) string {
+	if len(now.Faults) > 0 {
+		return "the server rejects its option files: " + now.Faults[0]
+	}
+	if got := now.All[f.option()]; f.line != "" && got != f.start {
+		return "a line with another name overrides the value, so that a start would give " + displayValue(got)
+	}
+	return ""
+}
+
+func (t *fileTarget) takeBack(
+	ctx context.Context, r *actions.Runner, n *model.Node, why string, ran []string,
+) actions.Outcome {
+	var back []settings.Rewrite
+	for _, w := range slices.Backward(t.written.rewrites) {
+		back = append(back, settings.Rewrite{File: w.File, Old: w.New, New: w.Old})
+	}
+	undone, err := install(ctx, r, n, back, keepsNone)
+	if err != nil {
+		text := humanize.Join(why, "The old file is not back.", err.Error())
+		return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: append(ran, undone...)}
+	}
+	t.written = nil
+	text := humanize.Join(why, "The old file is back.")
+	return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: append(ran, undone...)}
+}
+
+// restore gives the setting the line that it has in the kept file. Whatever else has changed since stays.
 func (t *fileTarget) restore(ctx context.Context, r *actions.Runner) actions.Outcome {
-	n := r.Latest().Node(t.node)
+	n, name := r.Latest().Node(t.node), t.edit.Name
 	failed := func(err error, ran []string) actions.Outcome {
-		text := humanize.Join("The old "+settings.OwnFile+" of "+n.Name+" is not back.", err.Error())
+		text := humanize.Join("The old "+name+" of "+n.Name+" is not back.", err.Error())
 		return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: ran}
 	}
-	way := r.Hosts().Transport
-	name, facts := r.Hosts().Of(n)
-	own, err := host.ReadOwnFile(ctx, way, name, facts)
+	f := &File{Node: n.ID}
+	if err := f.read(ctx, r.Hosts(), n, t.edit); err != nil {
+		return failed(err, nil)
+	}
+	old, err := f.keptSays(name)
 	if err != nil {
 		return failed(err, nil)
 	}
-	kept, err := host.NewReader(ctx, way, name, facts).ReadOwnText(own.Path + operations.KeptSuffix)
-	if err != nil {
+	f.apply(Edit{Name: name, back: &old})
+	if err := f.checkOwners(); err != nil {
 		return failed(err, nil)
 	}
-	if kept == "" {
-		return failed(errors.New(own.Path+operations.KeptSuffix+" is gone"), nil)
-	}
-	own.Text = kept // the copy stays as it is, so that this can be repeated
-	ran, err := operations.InstallOwnFile(ctx, way, name, own, kept)
+	ran, err := install(ctx, r, n, f.rewrites, keepsNone)
 	if err != nil {
 		return failed(err, ran)
 	}
-	return actions.Outcome{Stage: actions.Done, Text: own.Path + " is as it was before.", Ran: ran}
+	return actions.Outcome{Stage: actions.Done, Text: name + " is as it was before.", Ran: ran}
+}
+
+// keptSays returns what the line in effect said before our last change of its file.
+func (f *File) keptSays(name string) (old said, _ error) {
+	p, _ := f.files.InEffect(name)
+	file, err := f.files.RealPath(p.File)
+	if err != nil {
+		return old, err
+	}
+	kept, err := f.files.Text(settings.Kept(file))
+	if err != nil {
+		return old, err
+	}
+	var last settings.Line
+	for text := range strings.Lines(kept) {
+		if line := settings.Line(strings.TrimRight(text, "\r\n")); line.Sets(name, f.files.Table) {
+			last = line
+		}
+	}
+	if last == "" && !settings.IsOurs(file) { // we add no line to the files of others
+		return old, errors.New(settings.Kept(file) + " does not have it")
+	}
+	old.text, old.isSet = last.Says(name)
+	return old, nil
 }

@@ -69,8 +69,6 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 			[3]string{"151", "300", "151"},
 			[3]string{"151", "151", "151"},
 		},
-		{"max_connections", "5", "db1", nil, "max_connections is 10, and was 151. The server rounded or limited the " +
-			"requested 5", [3]string{"10", "151", "151"}, [3]string{"151", "151", "151"}},
 		{
 			"wait_timeout", "600", "", nil, "This is done",
 			[3]string{"600", "600", "600"},
@@ -141,6 +139,15 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("%+v", result)
 	}
 	expectValues(t, c, "gcs.fc_factor", "1.0", "1.0", "1.0")
+	for name, value := range map[string]string{"max_connections": "5", bufferPool: "5M", "query_cache_size": "2048"} {
+		var was, now string
+		actiontest.Must(t, c.Node(1).DB().QueryRowContext(t.Context(), "SELECT @@"+name).Scan(&was))
+		result, _ = console.RunPlan(ready(console, name, value, "db1"))
+		actiontest.Must(t, c.Node(1).DB().QueryRowContext(t.Context(), "SELECT @@"+name).Scan(&now))
+		if result.Stage != actions.Wrong || now != was {
+			t.Errorf("%s, which the server limits, is %s and was %s: %+v", name, now, was, result)
+		}
+	}
 	// MariaDB has a guard of its own here.
 	p = console.Declare(ready(console, "binlog_format", "STATEMENT", ""), "binlog_format=STATEMENT")
 	if result, _ = console.RunPlan(p); result.Steps[0].Stage != actions.Wrong || !strings.Contains(result.Steps[0].Text, "error 1231") {
@@ -158,7 +165,7 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 	}
 	for name, want := range map[string]string{
 		"innodb_autoinc_lock_mode": "needs-restart", "performance_schema": "needs-restart",
-		"gcache.size": "needs-restart", "nothing_like_that": "no-such-setting",
+		"max_user_connections": "needs-restart", "gcache.size": "needs-restart", "nothing_like_that": "no-such-setting",
 	} {
 		if got := Plan(console.Latest(), actions.Session{}, Order{Name: name, Value: "1"}); !actiontest.RefusedFor(got, want) {
 			t.Errorf("%s is refused with %q", name, actiontest.RefusalText(got))

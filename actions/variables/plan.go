@@ -19,6 +19,9 @@ import (
 
 // Plan returns the plan to change a setting on one node, or on each node of the Primary Component in turn.
 func Plan(s *model.Snapshot, session actions.Session, o Order) *actions.Plan {
+	if o.Move && len(o.Files) == 1 {
+		return (&fileTarget{node: o.Node, edit: o.Files[0].edit, shown: o.Files[0]}).plan(s, session, WriteFile)
+	}
 	return planSetting(s, session, o.subject(), nil, 0)
 }
 
@@ -88,7 +91,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	c := &settingCase{Snapshot: s, subject: subject, nodes: settingNodes(s, subject)}
 	p := &actions.Plan{
 		Action: setVariableID, Cluster: cmp.Or(session.Cluster, s.Cluster), Subject: subject, Tick: s.Tick, Session: session,
-		Verify: "The value is read back on each node. The first node that does not accept it ends the run.",
+		Verify: "The value is read back. The first node that does not take it as typed keeps the old one, and ends the run.",
 	}
 	if old != nil {
 		p.Declared = old.Declared
@@ -146,9 +149,9 @@ func (c *settingCase) rejectImpossible(p *actions.Plan) {
 func (c *settingCase) nothingToDo() *actions.Refusal {
 	t, names := c.subject, actions.Names(c.nodes)
 	if t.remove {
-		return actions.NewRefusal(actions.CodeNothingToDo, settings.OwnFile+" on "+names+" does not have "+t.name)
+		return actions.NewRefusal(actions.CodeNothingToDo, "galeratop's own file on "+names+" does not have "+t.name)
 	}
-	return actions.NewRefusal(actions.CodeNothingToDo, t.name+" on "+names+" is already "+displayValue(t.value))
+	return actions.NewRefusal(actions.CodeNothingToDo, t.name+" on "+names+" is already "+t.shown(t.value))
 }
 
 // statements returns the steps that change a running value.
@@ -175,9 +178,9 @@ func (c *settingCase) titleOn(nodes []*model.Node) string {
 	case t.undo:
 		return fmt.Sprintf("Set %s back on %s", t.name, where)
 	case t.remove:
-		return fmt.Sprintf("Remove %s from %s on %s", t.name, settings.OwnFile, where)
+		return fmt.Sprintf("Remove %s from galeratop's option file on %s", t.name, where)
 	}
-	return fmt.Sprintf("Set %s to %s on %s", t.name, displayValue(secret.Value(t.name, t.value)), where)
+	return fmt.Sprintf("Set %s to %s on %s", t.name, t.shown(secret.Value(t.name, t.value)), where)
 }
 
 // check evaluates the preconditions. Each depends on the previous ones, so it stops at the first failure that cannot be
@@ -208,6 +211,9 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 		return dangers // restoring the old value is allowed; its dangers are only shown
 	}
 	p.Add(c.harmless(dangers))
+	if settings.IsSize(c.subject.name) && c.setsValue() {
+		p.Add(c.hasUnit())
+	}
 	if c.subject.name == bufferPool && c.setsValue() {
 		p.Add(c.poolFits())
 	}
@@ -260,7 +266,7 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 		}
 		p.Steps = append(p.Steps, actions.Step{
 			Node: n.ID, Name: n.Name, Text: assignment(n, t.name, to, a.Value), Target: i,
-			About: fmt.Sprintf("%s is %s now.", t.name, displayValue(a.Value)),
+			About: fmt.Sprintf("%s changes from %s to %s.", t.name, t.shown(a.Value), t.shown(to)),
 		})
 	}
 }
@@ -333,6 +339,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 		p.AddEffect("It takes effect only by a restart. Nothing is changed yet: the plan of the rolling restart comes next.")
 	}
 	c.describeFiles(p)
+	c.nameOutsiders(p)
 	statements := c.statements(p)
 	if len(statements) == 0 {
 		return
@@ -342,7 +349,6 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 		p.AddUnknown(
 			"Open sessions may keep the old value, since many settings are copied into a session when it connects.")
 	}
-	p.AddUnknown("The server may round or limit the value. The result is read back and shown.")
 	var persisted []string
 	for _, n := range c.nodes {
 		if a, _ := c.subject.current(n); a.Origin == model.OriginPersisted {

@@ -43,6 +43,9 @@ func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Nod
 
 const notRun = "The statement was not run."
 
+// refuseInsteadOfLimiting makes an error of the warning with which a server takes another value than it was given.
+const refuseInsteadOfLimiting = "SET SESSION sql_mode = 'STRICT_ALL_TABLES'"
+
 // execute sets the value on one node, provided it still has the old one, or changes its file.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st, subject := &r.Plan.Steps[step], r.Plan.Subject.(*settingSubject)
@@ -65,6 +68,9 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	l, err := r.Link(ctx, n)
 	if err != nil {
 		return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(notRun, err.Error())}
+	}
+	if out := l.Prepare(ctx, refuseInsteadOfLimiting); out.Stage != actions.Done {
+		return actions.Outcome{Stage: actions.Wrong, Text: humanize.Join(notRun, out.Text)}
 	}
 	out := l.Apply(ctx, actions.ApplyTimeout, st.Text)
 	t.sent = out.Stage != actions.Wrong
@@ -91,17 +97,35 @@ func (t *settingSubject) verifyStep(ctx context.Context, r *actions.Run, st *act
 		return actions.Verifying, humanize.Join("The value cannot be checked.", err.Error())
 	}
 	target.got, target.known = now, true
-	changed := fmt.Sprintf("%s is %s, and was %s.", t.name, displayValue(now), displayValue(target.was))
-	wanted := displayValue(target.to)
+	changed := fmt.Sprintf("%s is %s, and was %s.", t.name, t.shown(now), t.shown(target.was))
+	wanted := t.shown(target.to)
 	switch {
 	case settings.Equivalent(t.name, now, target.to), settings.HasExpanded(t.name, now, target.to):
 		return actions.Done, changed
 	case settings.Equivalent(t.name, now, target.was):
 		return actions.Verifying, t.name + " is still " + displayValue(now) + "."
-	case numeralForm.MatchString(now) && numeralForm.MatchString(target.to):
-		return actions.Done, changed + " The server rounded or limited the requested " + wanted + "."
+	case settings.IsAsTyped(t.name, now, target.to):
+		return actions.Done, changed + " The server has rounded " + wanted + "."
+	case t.undo:
+		return actions.Wrong, changed + " The server has not taken " + wanted + "."
 	}
-	return actions.Wrong, changed + " The server or someone else has changed the requested " + wanted + "."
+	return t.putBack(ctx, r, n, target)
+}
+
+// putBack gives a node its old value, since it has taken another than the typed one.
+func (t *settingSubject) putBack(
+	ctx context.Context, r *actions.Run, n *model.Node, target *settingTarget,
+) (actions.Stage, string) {
+	taken := fmt.Sprintf("The server made %s of %s.", t.shown(target.got), t.shown(target.to))
+	sql := assignment(n, t.name, target.was, target.got)
+	if l, err := r.Link(ctx, n); err == nil {
+		l.Apply(ctx, actions.ApplyTimeout, sql) // the value tells how it went
+	}
+	if now, err := t.query(ctx, r, n); err != nil || !settings.Equivalent(t.name, now, target.was) {
+		return actions.NotYet, taken + " The old value is not back: press u, or run " + sql + "."
+	}
+	target.sent = false
+	return actions.Wrong, taken + " So it was set back with " + sql + "."
 }
 
 // undo plans restoring the old value on every node that was changed.
@@ -114,14 +138,10 @@ func undo(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.
 		}
 	}
 	for _, edit := range subject.edits {
-		if edit.written == nil {
-			continue
+		if f := edit.written; f != nil {
+			back := Edit{Name: subject.name, back: &f.before}
+			next.edits = append(next.edits, &fileTarget{node: edit.node, edit: back, undoes: f})
 		}
-		back := edit.written.reverse(subject.name)
-		if t := subject.target(edit.node); t != nil && settings.Accumulates(subject.name) {
-			back.Value = t.was // the earlier line may not name the flag
-		}
-		next.edits = append(next.edits, &fileTarget{node: edit.node, edit: back})
 	}
 	if len(next.targets)+len(next.edits) == 0 {
 		return nil

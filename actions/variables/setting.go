@@ -16,10 +16,12 @@ type Order struct {
 	Value string // as it was typed
 	// Node is the ID of the node to change; "" means the whole Primary Component.
 	Node string
-	// Files, as read by ReadFiles for this order, has the value written to galeratop's option file too.
+	// Files, as read by ReadFiles for this order, has the value written to the option files too.
 	Files Files
-	// Remove takes the setting out of that file, and changes no running value.
+	// Remove takes the setting out of galeratop's own files, and changes no running value.
 	Remove bool
+	// Move ends the hiding of other files' lines by galeratop's own, on one node. It needs Files, and no Name.
+	Move bool
 	// Manager is the program that manages the option files, if one is known.
 	Manager string
 }
@@ -27,7 +29,7 @@ type Order struct {
 func (o *Order) subject() *settingSubject {
 	return &settingSubject{
 		name: canonical(o.Name), node: o.Node, value: strings.TrimSpace(o.Value), files: o.Files, remove: o.Remove,
-		manager: o.Manager,
+		manager: o.Manager, moves: o.Move,
 	}
 }
 
@@ -51,6 +53,7 @@ type settingSubject struct {
 	manager  string
 	edits    []*fileTarget
 	remove   bool
+	moves    bool
 	restarts bool // see Restarts
 }
 
@@ -78,6 +81,15 @@ func canonical(name string) string {
 		return option
 	}
 	return name
+}
+
+// shown returns a value for a sentence, with its unit.
+func (t *settingSubject) shown(value string) string {
+	text := settings.FormatSize(t.name, value)
+	if settings.IsSize(t.name) && numeralForm.MatchString(text) {
+		text += " bytes"
+	}
+	return displayValue(text)
 }
 
 // serverName returns the variable that changes a setting on a node. For a provider option that is

@@ -86,8 +86,8 @@ func TestASettingOfSimulatedNodesIsChangedAndTakenBack(t *testing.T) {
 						map[model.Flavour]string{
 							model.FlavourMariaDB: "wsrep_slave_threads",
 							model.FlavourPXC:     "wsrep_applier_threads",
-						}[flavour], "600", "", nil,
-						"is 512, and was 4. The server rounded or limited the requested 600",
+						}[flavour], "520", "", nil,
+						"is 512, and was 4. The server has rounded 520",
 					},
 					{"sql_mode", "", "", nil, "sql_mode is (empty), and was"},
 				} {
@@ -104,6 +104,31 @@ func TestASettingOfSimulatedNodesIsChangedAndTakenBack(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAValueThatTheServerLimitsIsTakenBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop"})
+		readSettings(c)
+		p := ready(c, "wsrep_slave_threads", "600", "")
+		result, _ := c.RunPlan(p)
+		now := p.Subject.(*settingSubject).readBack[c.NodeID("db1")].value
+		if result.Steps[0].Stage != actions.Wrong || result.Steps[1].Stage != actions.Stopped || now != "4" {
+			t.Errorf("db1 has %s after %+v; want 4", now, result)
+		}
+	})
+}
+
+func TestASizeWithoutItsUnitGetsAQuestion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop"})
+		readSettings(c)
+		for value, want := range map[string]string{"256": "no-unit", "256M": "", "268435456": ""} {
+			if got := ready(c, bufferPool, value, "").RefusalCode(); got != want {
+				t.Errorf("%s is refused with %q; want %q", value, got, want)
+			}
+		}
+	})
 }
 
 func TestASettingStopsAtTheFirstNodeThatDoesNotTakeIt(t *testing.T) {

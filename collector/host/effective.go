@@ -22,6 +22,8 @@ type Effective struct {
 	// Faults lists the server's errors if it rejects these options.
 	Faults []string `json:"faults,omitempty"`
 	Source string   `json:"source"` // the command that printed them
+	// All has every option that the server knows, without secrets.
+	All map[string]string `json:"-"`
 }
 
 // effectiveNames lists the options to keep; others may contain passwords.
@@ -60,10 +62,7 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 	r := Reader{ctx: ctx, transport: w, host: name, facts: facts}
 	var last error = &transport.Error{Host: name, Kind: transport.NoTransport, Text: "the server type is not known"}
 	for _, words := range printers[facts.Flavour] {
-		argv := WithDefaults(words, &facts)
-		if facts.ReadAs != "" {
-			argv = append([]string{"runuser", "-u", facts.ReadAs, "--"}, argv...)
-		}
+		argv := facts.asReader(WithDefaults(words, &facts)...)
 		out, err := w.Run(ctx, name, transport.Reading(argv...))
 		if transport.KindOf(err) == transport.Missing {
 			last = err
@@ -72,7 +71,8 @@ func ReadEffective(ctx context.Context, w transport.Transport, name string, fact
 		if err != nil && (out == nil || transport.KindOf(err) != transport.Failed) {
 			return unknownErr[Effective](err)
 		}
-		e := Effective{Source: quote.ShellLine(argv)}
+		e := Effective{Source: quote.ShellLine(argv), All: map[string]string{}}
+		eachPrinted(string(out.Stdout), func(name, value string) { e.All[name] = secret.Value(name, value) })
 		printed := r.printedOptions(string(out.Stdout))
 		e.Values, e.Unclear = resolveOptions(printed, facts.Flavour)
 		if err != nil && failsOnlyOnProviderPlugin(printed, faults(string(out.Stderr))) {
@@ -150,6 +150,16 @@ func (r *Reader) validate() []string {
 // for the switch of the plugin of that name.
 func parseEffective(text string) map[string][]string {
 	values := map[string][]string{}
+	eachPrinted(text, func(name, value string) {
+		isPassword := name == "file_key_management_filekey" && !strings.HasPrefix(value, "FILE:")
+		if slices.Contains(effectiveNames, name) && !isPassword {
+			values[name] = append(values[name], value)
+		}
+	})
+	return values
+}
+
+func eachPrinted(text string, keep func(name, value string)) {
 	table := false
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
@@ -160,18 +170,12 @@ func parseEffective(text string) map[string][]string {
 			table = false
 		case table:
 			name, value, _ := strings.Cut(line, " ")
-			if name = strings.ReplaceAll(name, "-", "_"); slices.Contains(effectiveNames, name) {
-				if value = strings.TrimSpace(value); value == "(No default value)" {
-					value = ""
-				}
-				if name == "file_key_management_filekey" && !strings.HasPrefix(value, "FILE:") {
-					continue // it is the password itself
-				}
-				values[name] = append(values[name], model.Printable(value, valueLimit))
+			if value = strings.TrimSpace(value); value == "(No default value)" {
+				value = ""
 			}
+			keep(strings.ToLower(strings.ReplaceAll(name, "-", "_")), model.Printable(value, valueLimit))
 		}
 	}
-	return values
 }
 
 // valueLimit applies to values that are parsed further; wsrep_provider_options is long.

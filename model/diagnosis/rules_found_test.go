@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -184,6 +185,11 @@ func TestWhatTheRoutineChecksFindIsAWarning(t *testing.T) {
 		"running-out":       func(n *model.Node) { n.Found.HostLimits = []model.ResourceLimit{disk} },
 		"unwritable":        func(n *model.Node) { n.Found.Unwritable = []string{"/srv/db/shop"} },
 		"restart-fails":     func(n *model.Node) { n.Found.StartFaults = []model.StartFault{fault} },
+		"retire-unfinished": func(n *model.Node) { n.Found.RetireLeft = true },
+		"option-hidden": func(n *model.Node) {
+			line := model.HidingLine{Option: "wsrep_provider_options", File: "/etc/mysql/mariadb.conf.d/zz-galeratop.cnf"}
+			n.Found.Files = &model.FileSettings{Hiding: []model.HidingLine{line}}
+		},
 		"time-zones-differ": func(n *model.Node) { n.Found.Zone = &model.Zone{0, time.Hour} },
 		"forced-recovery":   func(n *model.Node) { n.Sample.Slow.Variables.Values["innodb_force_recovery"] = "1" },
 	} {
@@ -195,6 +201,39 @@ func TestWhatTheRoutineChecksFindIsAWarning(t *testing.T) {
 		})[4]
 		if len(s.Findings) != 1 || findingOf(s, id) == nil || s.Headline.Level != model.LevelWarning {
 			t.Errorf("%s: %+v", id, s.Findings)
+		}
+	}
+}
+
+func TestOptionFilesAreComparedWithWhatRunsAndWithEachOther(t *testing.T) {
+	const changes, differently = "restart-changes", "starts-differently"
+	for name, c := range map[string]struct {
+		setting, others, own, running string // running is "" if a restart would not change it
+		want                          map[string]model.Level
+	}{
+		"equal":          {"max_connections", "400", "400", "", nil},
+		"other hardware": {"innodb_buffer_pool_size", "1073741824", "2147483648", "", nil},
+		"for an hour":    {"max_connections", "400", "400", "900", map[string]model.Level{changes: model.LevelNotice}},
+		"in one file": {"innodb_strict_mode", "TRUE", "FALSE", "ON", map[string]model.Level{
+			changes: model.LevelNotice, differently: model.LevelWarning,
+		}},
+	} {
+		s := watchSeconds(5, func(_ int, nodes []*model.Node) {
+			for _, n := range nodes {
+				n.Found.Files = &model.FileSettings{Written: []string{c.setting}, Next: map[string]string{c.setting: c.others}}
+			}
+			own := nodes[1].Found.Files
+			own.Next[c.setting] = c.own
+			if c.running != "" {
+				own.Changes = []model.SettingChange{{Name: c.setting, Now: c.running, Next: c.own}}
+			}
+		})[4]
+		got := map[string]model.Level{}
+		for _, f := range s.Findings {
+			got[f.Rule] = f.Level
+		}
+		if !maps.Equal(got, c.want) {
+			t.Errorf("%s: got %v; want %v", name, got, c.want)
 		}
 	}
 }

@@ -1,8 +1,10 @@
 package settings
 
 import (
+	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -164,6 +166,9 @@ func FileSettingOf(written map[string]string, name string) FileSetting {
 	}
 	if opposite, skips := strings.CutPrefix(name, "skip_"); skips && written[opposite] == "0" {
 		out.Set, out.Value = true, "ON" // without a value, it was read as a switch that is turned off
+	}
+	if amount, isSet := quantity(written[otherUnits[name].option]); isSet {
+		out.Set, out.Value = true, strconv.FormatFloat(math.Round(amount*otherUnits[name].factor*1e6)/1e6, 'f', -1, 64)
 	}
 	for _, alias := range Aliases(name) {
 		if value, ok := written[alias]; ok {

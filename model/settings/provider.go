@@ -91,3 +91,12 @@ func GivenOptions(n *model.Node) string {
 	}
 	return strings.Join(given, "; ")
 }
+
+// HiddenOptions returns those of a list of provider options that the list which replaces it does not repeat.
+func HiddenOptions(earlier, last string) []string {
+	split := func(list string) []string {
+		return strings.FieldsFunc(strings.ReplaceAll(list, " ", ""), func(r rune) bool { return r == ';' })
+	}
+	repeated := split(last)
+	return slices.DeleteFunc(split(earlier), func(option string) bool { return slices.Contains(repeated, option) })
+}

@@ -43,6 +43,20 @@ func AtRestart(n *model.Node, written map[string]string) (changes []Change) {
 	return changes
 }
 
+// Resolved corrects what the option files say with the table of the server, which knows abbreviations and the options
+// that override each other. Only numbers are taken from there: it prints other values in forms of its own.
+func Resolved(written, table map[string]string) map[string]string {
+	resolved := make(map[string]string, len(written))
+	for option, value := range written {
+		name := FullName(option, table)
+		if _, isNumber := quantity(table[name]); isNumber || name != option {
+			value = table[name]
+		}
+		resolved[name] = value
+	}
+	return resolved
+}
+
 // isSecondName reports whether a setting is also listed under another name, with no less evidence.
 func isSecondName(name string, running map[string]model.Assignment) bool {
 	return slices.ContainsFunc(Aliases(name)[1:], func(alias string) bool {

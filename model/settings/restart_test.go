@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -56,22 +57,18 @@ func TestLinesForUnreadFilesKeepTheOptionsThatWereGiven(t *testing.T) {
 	}
 }
 
-func TestTheOwnFileChangesOneSettingAndKeepsTheRest(t *testing.T) {
-	const byHand = "wait-timeout=60\n"
-	own := (NoValues+byHand).With("max_connections", "300", "").With("gcs.fc_limit", "100", "gcache.size=1G").
-		With("max_connections", "400", "").With("gcs.fc_factor", "0.8", "gcache.size=2G;")
-	if got, want := own.List(), "gcache.size=2G; gcs.fc_limit=100; gcs.fc_factor=0.8"; got != want {
-		t.Errorf("the list is %q; want %q", got, want)
+func TestTheServersTableCorrectsTheFiles(t *testing.T) {
+	table := map[string]string{"max_connections": "300", "binlog_expire_logs_seconds": "864000", "tmpdir": "/x"}
+	got := Resolved(map[string]string{"max_connectio": "300", "binlog_expire_logs_seconds": "60", "tmpdir": "/y"}, table)
+	want := map[string]string{"max_connections": "300", "binlog_expire_logs_seconds": "864000", "tmpdir": "/y"}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v; want %v", got, want)
 	}
-	if own.Has("gcache.size") || !own.Has("gcs.fc_limit") || !own.Has("wait_timeout") {
-		t.Errorf("it has the wrong settings:\n%s", own)
-	}
-	const others = "gcache.size = 2G; socket.ssl=yes"
-	if got := HiddenOptions(others, own.List()); !slices.Equal(got, []string{"socket.ssl=yes"}) {
-		t.Errorf("it hides %q; want the option that came later", got)
-	}
-	got := own.Without("gcs.fc_limit", "").Without("max_connections", "").Without("gcs.fc_factor", "")
-	if got != NoValues+byHand {
-		t.Errorf("without its values it is\n%s", got)
+}
+
+func TestALineInAnotherUnitSetsAValue(t *testing.T) {
+	got := FileSettingOf(map[string]string{"expire_logs_days": "10"}, "binlog_expire_logs_seconds")
+	if !got.Set || got.Value != "864000" {
+		t.Errorf("got %+v; want 864000", got)
 	}
 }

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +16,21 @@ var sizes = regexp.MustCompile(`^(gcache\.(page_|keep_pages_)?size|gcs\.max_pack
 	`wsrep_max_ws_size|tmp_table_size|tmp_memory_table_size|max_heap_table_size|max_binlog_size|max_relay_log_size|relay_log_space_limit|` +
 	`query_cache_size|query_cache_limit|binlog_(stmt_)?cache_size|max_binlog_(stmt_)?cache_size|max_session_mem_used|` +
 	`.+_(buffer|buffer_pool|chunk|file|block|page|write_ahead)_size|.+_pagecache_buffer_size|innodb_redo_log_capacity|temptable_max_ram)$`)
+
+// IsSize reports whether a setting is in bytes.
+func IsSize(name string) bool { return sizes.MatchString(name) }
+
+// IsAsTyped reports whether the value that a server has taken differs from the given one by no more than rounding.
+func IsAsTyped(name, taken, given string) bool {
+	have, isNumber := quantity(taken)
+	want, wasNumber := quantity(given)
+	if !isNumber || !wasNumber {
+		return Agrees(name, taken, given)
+	}
+	const chunk = 128 << 20 // of a buffer pool
+	isWholeChunks := name == "innodb_buffer_pool_size" && want >= chunk && isRounded(name, taken, given)
+	return isWholeChunks || math.Abs(have-want) <= want/20
+}
 
 // FormatSize abbreviates a byte-valued setting: 128M for 134217728, or 2G-1 for limits one byte short. Other values are
 // returned unchanged.

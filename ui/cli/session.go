@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/accountlimit"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/salvage"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/handover"
@@ -92,6 +93,9 @@ func sourcesOf(hosts *inventory.Hosts, o *collector.Options, state stateDir, rea
 		Aftermath: []source.Source{
 			accountlimit.Source(state.path, o.Driver),
 			salvage.Tracker{Store: o.Apart, Hosts: hosts, Driver: o.Driver}.Source(),
+		},
+		RetireLeft: func(s *model.Snapshot, n *model.Node) bool {
+			return service.RetireLeft(state.history(s.Cluster), n, s.At)
 		},
 		TraceLeft: func(s *model.Snapshot, n *model.Node) bool {
 			return nodes.TraceLeft(state.history(s.Cluster), n, s.At)

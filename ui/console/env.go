@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
@@ -41,8 +40,6 @@ type Env struct {
 	// Files holds the option files last read from each node's host. WhyNoFiles is set if they cannot be read.
 	Files      map[string]*inventory.NodeOptions
 	WhyNoFiles string
-	// Pending has the values that were ordered here, and that configuration management is to put into the option files.
-	Pending []variables.Order
 	// Health lists the checks that can be started here.
 	Health []*HealthCheck
 	// Prefs holds the user's table preferences by list name.

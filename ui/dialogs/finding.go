@@ -27,12 +27,12 @@ var killActions = map[string]struct {
 	"kill-connection": {kill.Connection, "kill the connection of"},
 }
 
-// overloadActions names the remedies that aim at a statement or an account.
+// overloadActions names the remedies that are no actions of package nodes. Most aim at a statement or an account.
 var overloadActions = map[string]string{
 	model.StopStatement: "kill the statement", model.CloseIdle: "close the idle connections",
 	model.FindIndex: "find its index", model.JustExplain: "find its index", model.LiftLimit: "lift the limit",
 	model.RefuseStatement: "hold the statement back in ProxySQL", model.RemoveQueryRule: "remove the rule",
-	model.RaiseConnections: "raise max_connections",
+	model.RaiseConnections: "raise max_connections", model.WriteOptionFile: "move its values", model.Retire: "finish retiring it",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
@@ -89,7 +89,9 @@ func Remedy(s *console.Console, f *model.Finding) {
 		liftLimit(s, n, f.Blame.User)
 	case f.Action == model.RaiseConnections:
 		raiseConnections(s, n, f.Blame.MaxConnections)
-	case overloadActions[f.Action] != "":
+	case f.Action == model.WriteOptionFile:
+		ProposeSetting(s, variables.Order{Node: n.ID, Move: true})
+	case overloadActions[f.Action] != "" && f.Action != model.Retire:
 		relieve(s, f)
 	default:
 		startActionByID(s, n.ID, f.Action)

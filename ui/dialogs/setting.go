@@ -1,14 +1,12 @@
 package dialogs
 
 import (
-	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/variables"
-	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/ui/console"
@@ -35,7 +33,7 @@ var (
 
 // The choices of a settingProposal.
 const (
-	inOwnFile = iota
+	inFiles = iota
 	byHand
 )
 
@@ -73,7 +71,7 @@ type settingFiles struct {
 func (m settingFiles) Apply(s *console.Console) bool {
 	p := m.of
 	p.files, p.needsFiles = m.files, len(m.files) > 0
-	if p.order.Manager, _ = p.files.Manager(); p.order.Manager != "" {
+	if p.order.Manager = p.files.Manager().Name; p.order.Manager != "" {
 		p.choice = byHand
 	}
 	if d, ok := s.Mode.(*DialogMode); ok && d.Proposal == proposal(p) {
@@ -82,16 +80,18 @@ func (m settingFiles) Apply(s *console.Console) bool {
 	return true
 }
 
+func (p *settingProposal) onlyFiles() bool { return p.order.Remove || p.order.Move }
+
 func (p *settingProposal) writes() bool {
-	return p.order.Remove || (p.files.Writable() && p.choice == inOwnFile)
+	return p.onlyFiles() || (p.files.Writable() && p.choice == inFiles)
 }
 
 func (p *settingProposal) choices() (labels []string, chosen *int) {
 	switch {
-	case p.order.Remove || !p.files.Writable():
+	case p.onlyFiles() || !p.files.Writable():
 		return []string{""}, &p.choice
 	case p.order.Manager != "":
-		return []string{"write " + settings.OwnFile, "leave the files to " + p.order.Manager}, &p.choice
+		return []string{"make it last", "leave the files to " + p.order.Manager}, &p.choice
 	}
 	return []string{"make it last", "change no file"}, &p.choice
 }
@@ -111,28 +111,15 @@ func (p *settingProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	p.lines = nil
 	if plan.RefusalCode() == variables.CodeNeedsRestart {
 		p.lines = variables.PersistPlan(now, plan, p.env.Files)
-		p.notePending()
 	}
 	return plan, changes
 }
 
-// notePending remembers a value that configuration management is to put into the files, in place of an earlier one.
-func (p *settingProposal) notePending() {
-	p.env.Pending = slices.DeleteFunc(p.env.Pending, func(o variables.Order) bool { return o.Name == p.order.Name })
-	if p.order.Manager != "" && !p.writes() {
-		p.env.Pending = append(p.env.Pending, p.order)
-	}
-}
-
 // About has the lines for a value that only the files can give, and why galeratop does not write them.
-func (p *settingProposal) About(e *console.Env) []string {
+func (p *settingProposal) About(*console.Env) []string {
 	var lines []string
-	if why := p.files.WhyUnwritable(); why != "" && !p.order.Remove {
-		lines = append(lines, "galeratop cannot write the option file of "+why+".")
-	}
-	if later := p.files.Overriders(e.Snap, p.order.Name); len(later) > 0 && !p.writes() {
-		lines = append(lines, "Your lines are overridden by "+humanize.And(later)+". Delete removes a setting from "+
-			settings.OwnFile+".")
+	if why := p.files.WhyUnwritable(); why != "" && !p.onlyFiles() {
+		lines = append(lines, "The option files are left to you. "+why+".")
 	}
 	return append(lines, p.printed()...)
 }
@@ -145,7 +132,6 @@ func (p *settingProposal) printed() []string {
 }
 
 func (p *settingProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
-	p.notePending()
 	edit, nodes := variables.Restarts(plan)
 	if nodes == nil {
 		return p.ChangeProposal.Run(s, plan)

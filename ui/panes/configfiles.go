@@ -1,18 +1,15 @@
 package panes
 
 import (
-	"slices"
 	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
-	"github.com/galeratop/galeratop/model/settings"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -36,35 +33,6 @@ func (p *Configuration) Next(s *console.Console) tea.Cmd {
 	p.readsFiles = true
 	ctx, files, nodes := s.Ctx, s.Opt.Files, model.NodesWhere(s.Snap.Nodes, (*model.Node).Up)
 	return func() tea.Msg { return filesMsg{files.Files(ctx, nodes), p} }
-}
-
-// pendingLines says how far the values are that configuration management has to bring, and forgets those in effect.
-func (p *Configuration) pendingLines(width int) (lines []string) {
-	e := p.e
-	e.Pending = slices.DeleteFunc(e.Pending, func(o variables.Order) bool {
-		var unwritten, notRunning []*model.Node
-		isMeant := func(n *model.Node) bool { return o.Node == "" || n.ID == o.Node }
-		for _, n := range model.NodesWhere(e.Snap.Members().Nodes, isMeant) {
-			if file := e.Files[n.ID].Setting(o.Name); !file.Set || !settings.Agrees(o.Name, o.Value, file.Value) {
-				unwritten = append(unwritten, n)
-			}
-			if a, _, _ := settings.AssignmentOf(n, o.Name); !settings.Agrees(o.Name, a.Value, o.Value) {
-				notRunning = append(notRunning, n)
-			}
-		}
-		text := "Pending: " + o.Name + " = " + e.Setting(o.Name, o.Value)
-		switch {
-		case len(unwritten) > 0:
-			text += " is not in the option files of " + humanize.And(model.Names(unwritten)) + " yet."
-		case len(notRunning) > 0:
-			text += ` is in the option files, and waits for ":rolling restart".`
-		default:
-			return true
-		}
-		lines = e.AppendProse(lines, e.St.Notice, text, width)
-		return false
-	})
-	return lines
 }
 
 // WhyNoFiles returns why the option files cannot be read, or "".

@@ -223,7 +223,6 @@ func (p *Configuration) View(width, height int) []string {
 	if calm {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.allClearText()).String())
 	}
-	lines = append(lines, p.pendingLines(width)...)
 	about := p.inFull(width, p.List.Spare(height-len(lines)))
 	if about == nil {
 		about = p.Preview(width, height)

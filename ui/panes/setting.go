@@ -2,7 +2,6 @@ package panes
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	tea "charm.land/bubbletea/v2"
@@ -31,7 +30,7 @@ func SettingKeys(s *console.Console) []console.Action {
 		console.Do("change the setting on all nodes, one after the other", func(s *console.Console) { s.Mode = newSettingPrompt(s, p.chosen(s), "") }, "C").
 			InFooter("on all").Unless(func() string { return whyUnchangeable(s, p) }),
 		console.Do("remove the setting from our option file", func(s *console.Console) { unset(s, p.chosen(s)) }, "delete").
-			Detail("zz-galeratop.cnf, on all nodes").
+			Detail(settings.OwnFile + ", on all nodes").
 			Unless(func() string { return cmp.Or(whyUnchangeable(s, p), s.WhyNoFiles) }),
 		console.Do("since the start", func(s *console.Console) { s.Mode = &changesMode{under: s.Mode} }, "m").
 			Detail("settings changed while the console ran"),
@@ -58,13 +57,8 @@ func whyUnchangeable(s *console.Console, p *Configuration) string {
 	return variables.Forbidden(s.Present().Nodes, r.Name)
 }
 
-// unset forgets a pending value, or else proposes to take the setting out of galeratop's option file.
+// unset proposes to take the setting out of galeratop's option file.
 func unset(s *console.Console, r *configRow) {
-	if i := slices.IndexFunc(s.Pending, func(o variables.Order) bool { return o.Name == r.Name }); i >= 0 {
-		s.Pending = slices.Delete(s.Pending, i, i+1)
-		s.Notify("the change of " + r.Name + " is no longer pending")
-		return
-	}
 	dialogs.ProposeSetting(s, variables.Order{Name: r.Name, Remove: true})
 }
 

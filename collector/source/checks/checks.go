@@ -25,6 +25,8 @@ type Site struct {
 	Aftermath []source.Source
 	// TraceLeft reports whether a trace of errors that this machine began on a node was never ended.
 	TraceLeft func(s *model.Snapshot, n *model.Node) bool
+	// RetireLeft does so for the retirement of a node.
+	RetireLeft func(s *model.Snapshot, n *model.Node) bool
 
 	sessions logins[*db.Session]
 	readers  logins[*resources.Reader]
@@ -43,6 +45,8 @@ func (c *Site) Sources() []source.Source {
 		c.fileOwners(),
 		c.timeZone(),
 		c.keptCopies(),
+		c.stoppedFiles(),
+		c.retireLeft(),
 	}, c.Aftermath, []source.Source{
 		c.reachedLimits(),
 		c.failedStart(),

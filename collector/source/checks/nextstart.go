@@ -25,6 +25,7 @@ import (
 type startReading struct {
 	faults      []model.StartFault
 	sstPassword *bool
+	files       *model.FileSettings
 }
 
 // nextStart looks for what would fail a member's next start or SST. A container's options are not in its files.
@@ -38,6 +39,7 @@ func (c *Site) nextStart() source.Source {
 		Read: c.readNextStart,
 		Put: func(j source.Job, known startReading) {
 			j.Node.Found.StartFaults, j.Node.Found.SSTPassword = known.faults, known.sstPassword
+			j.Node.Found.Files = cmp.Or(known.files, j.Node.Found.Files)
 		},
 	}
 }
@@ -56,6 +58,8 @@ func (c *Site) readNextStart(ctx context.Context, j source.Job, known *startRead
 	if err := c.dropPluginOptions(ctx, j, &f.Options.Value); err != nil {
 		return err
 	}
+	var filesErr error
+	known.files, filesErr = c.readFileSettings(ctx, j, f.Options.Value.All)
 	accountErr := c.addAccounts(ctx, j, f)
 	known.faults = preflight.Latent(f)
 	pathsErr := c.onHost(ctx, j.Node, func(reader *resources.Reader) error {
@@ -69,7 +73,7 @@ func (c *Site) readNextStart(ctx context.Context, j source.Job, known *startRead
 		return errors.New(f.Around.Transfer.Unknown)
 	}
 	known.sstPassword = new(f.Around.Transfer.Value.HashStart != "")
-	return cmp.Or(accountErr, pathsErr)
+	return cmp.Or(accountErr, pathsErr, filesErr)
 }
 
 func (c *Site) startFacts(ctx context.Context, j source.Job) (*preflight.Facts, error) {

@@ -64,9 +64,10 @@ func oneWriter(balancers int) group.Balancing {
 // plugins or accounts either: TestASymptomIsFollowedUp and the tests of actions/kill try those on real servers.
 // Nor has it processors to starve a member of, or disks that fill: see TestARealStarvedMemberIsNamedAndEvicted.
 // Its balancers have neither limits nor rules: see TestAnOverloadBehindProxySQLIsCuredThere.
+// Its hosts have no option files that could be written: see TestAnEarlierReleasesFileIsMovedOnARealServer.
 var notSimulated = []string{
 	"certification-hung", "flow-control-standstill", "zombie", "statements-fail", "account-limited", "unsteady-member",
-	"pool-full", "query-rule", "disk-full",
+	"pool-full", "query-rule", "disk-full", "option-hidden", "retire-unfinished",
 }
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {

@@ -25,7 +25,7 @@ var Rules = rule.Table(
 	closedRules,
 	certificateRules,
 	settingRules(),
-	routineRules,
+	routineRules, fileRules,
 	[]rule.Rule{
 		durability,
 		sharedNames,
