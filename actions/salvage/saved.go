@@ -49,7 +49,7 @@ func Dir(state string) string { return filepath.Join(state, "lost-writes") }
 
 // Files returns those of some folders and of their spare places, oldest first.
 func Files(dirs ...string) (paths []string) {
-	var places []string
+	places := make([]string, 0, len(dirs))
 	for _, dir := range slices.Compact(dirs) {
 		places = append(places, statefile.Places(dir)...)
 	}

@@ -221,7 +221,7 @@ func (w *hostWork) forget(file roster.File, now time.Time) error {
 	return cmp.Or(err, refused)
 }
 
-// RetireLeft reports whether the last run on a node was a retirement that ended half way.
+// RetireLeft reports whether the last run on a stopped node was a retirement that ended half way.
 func RetireLeft(history *actions.History, n *model.Node, now time.Time) bool {
 	onNode := func(s actions.PastStep) bool { return s.RanOn(n.Name, n.Address) }
 	begun := func(s actions.PastStep) bool {
@@ -231,10 +231,12 @@ func RetireLeft(history *actions.History, n *model.Node, now time.Time) bool {
 		if !slices.ContainsFunc(r.Steps, onNode) || !slices.ContainsFunc(r.Steps, begun) {
 			continue
 		}
-		// A node that serves again, or still does after an hour, is wanted.
-		isWanted := n.Synced() && (n.Restart.After(r.Last) || now.Sub(r.Last) > time.Hour)
-		isOver := r.Ended || !r.Alive(now)
-		return r.Action == retireID && r.Stage != actions.Done.String() && isOver && !isWanted
+		const longestStop = 5 * time.Minute
+		hasReturned, isOver := n.Member.After(r.Last.Add(longestStop)), r.Ended || !r.Alive(now)
+		if hasReturned || !isOver {
+			return false
+		}
+		return r.Action == retireID && r.Stage != actions.Done.String()
 	}
 	return false
 }

@@ -180,6 +180,15 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 	return actions.Require(true, text, "no rule objects to it")
 }
 
+func (c *settingCase) checkSize(p *actions.Plan) {
+	if settings.IsSize(c.subject.name) {
+		p.Add(c.hasUnit())
+	}
+	if c.subject.name == bufferPool {
+		p.Add(c.poolFits())
+	}
+}
+
 // hasUnit asks about a size that looks as if its unit was forgotten. A server takes most of those.
 func (c *settingCase) hasUnit() actions.Check {
 	t, typed := c.subject, model.ParseNum(c.subject.value)

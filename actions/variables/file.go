@@ -151,7 +151,8 @@ func (f *File) resolved(
 ) host.Part[host.Effective] {
 	name, _ := hosts.Of(n)
 	facts := f.facts
-	facts.Arguments = arguments
+	// A limit that this process cannot get would lower other values, whatever the files say.
+	facts.Arguments = append(arguments, "--open-files-limit=0")
 	return host.ReadEffective(ctx, hosts.Transport, name, facts)
 }
 
@@ -261,7 +262,7 @@ func judgeStart(ctx context.Context, r *actions.Runner, n *model.Node, e Edit, o
 		return actions.NewRefusal(codeUnwritable, why)
 	case e.back != nil: // the server ran with it
 		return nil
-	case e.Remove, e.moves:
+	case e.Remove, e.moves: // no new value has to win
 	case slices.ContainsFunc(started.Arguments, setsIt):
 		return actions.NewRefusal(codeOverridden, "the command line in the unit of "+n.Name+" would override the value")
 	case a.Origin == model.OriginPersisted:

@@ -46,7 +46,7 @@ func (c *settingCase) lasts() actions.Check {
 			return f.check(n.Name)
 		}
 		isLimited := numeralForm.MatchString(f.start) && !settings.IsAsTyped(c.subject.name, f.start, f.line.Value())
-		if c.subject.restarts && isLimited {
+		if c.subject.restarts && isLimited && !settings.FollowsFileLimit(c.subject.name) {
 			why := n.Name + " would start with " + c.subject.shown(f.start) + " instead"
 			return actions.Require(false, lastsText, why).RefusedAs(codeLimited)
 		}

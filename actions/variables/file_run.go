@@ -74,6 +74,7 @@ func (t *fileTarget) plan(s *model.Snapshot, session actions.Session, id string)
 	if f := t.shown; f != nil {
 		p.Add(f.check(n.Name))
 		describeRewrites(s, p, []*fileTarget{t})
+		p.AddEffect("No running value changes. What was hidden in your lines takes effect at the next restart.")
 	}
 	return p
 }
@@ -105,7 +106,7 @@ func (t *fileTarget) write(ctx context.Context, r *actions.Runner) actions.Outco
 	t.written = f
 	ran, err := install(ctx, r, n, f.rewrites, settings.Kept)
 	switch {
-	case errors.Is(err, host.ErrFileChanged) && len(ran) == 1:
+	case errors.Is(err, host.ErrFileChanged) && len(ran) == 1: // the first file, so that none is written
 		t.written = nil
 		return notWritten(actions.NewRefusal(actions.CodeChangedByOther, err.Error()+": try again"))
 	case err != nil:

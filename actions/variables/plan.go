@@ -211,11 +211,8 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 		return dangers // restoring the old value is allowed; its dangers are only shown
 	}
 	p.Add(c.harmless(dangers))
-	if settings.IsSize(c.subject.name) && c.setsValue() {
-		p.Add(c.hasUnit())
-	}
-	if c.subject.name == bufferPool && c.setsValue() {
-		p.Add(c.poolFits())
+	if c.setsValue() {
+		c.checkSize(p)
 	}
 	value, _ := c.valueAfter(c.nodes[0])
 	for _, g := range effect.OfSetting(c.subject.name, value) {
@@ -266,7 +263,6 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 		}
 		p.Steps = append(p.Steps, actions.Step{
 			Node: n.ID, Name: n.Name, Text: assignment(n, t.name, to, a.Value), Target: i,
-			About: fmt.Sprintf("%s changes from %s to %s.", t.name, t.shown(a.Value), t.shown(to)),
 		})
 	}
 }
@@ -338,6 +334,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	if c.subject.restarts {
 		p.AddEffect("It takes effect only by a restart. Nothing is changed yet: the plan of the rolling restart comes next.")
 	}
+	c.describeValues(p)
 	c.describeFiles(p)
 	c.nameOutsiders(p)
 	statements := c.statements(p)
@@ -361,6 +358,21 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 		p.AddEffect(fmt.Sprintf(text, humanize.And(persisted), c.subject.name))
 	}
 	p.Undo = c.undoText(statements)
+}
+
+// describeValues shows the old and the new value, with their units.
+func (c *settingCase) describeValues(p *actions.Plan) {
+	t := c.subject
+	var same lists.Groups[string, string]
+	for _, n := range c.nodes {
+		a, _ := t.current(n)
+		if next, _ := c.valueAfter(n); c.setsValue() && !settings.Equivalent(t.name, a.Value, next) {
+			same.Add("from "+t.shown(a.Value)+" to "+t.shown(next), n.Name)
+		}
+	}
+	for _, change := range same.Keys {
+		p.AddEffect("It changes " + change + " on " + humanize.And(same.Of[change]) + ".")
+	}
 }
 
 // addRisks adds what the rules say against the value, and whether it shuts clients out.

@@ -130,7 +130,7 @@ func (f *OptionFiles) follow(lines []settings.Place) error {
 		switch {
 		case strings.HasPrefix(line, "#") && strings.Contains(line, "puppet"):
 			f.managed[p.File] = "Puppet"
-		case strings.HasPrefix(line, "#"):
+		case strings.HasPrefix(line, "#"): // outline matches no other comment
 			f.managed[p.File] = "Ansible"
 		case strings.HasPrefix(line, "["):
 			group, _, _ := strings.Cut(line[1:], "]")

@@ -56,7 +56,7 @@ func (p *parting) isSame(other *parting) bool {
 }
 
 func (p *parting) lastChange() time.Time {
-	times := []time.Time{p.Since, p.Decided}
+	times := append(make([]time.Time, 0, len(p.Members)+2), p.Since, p.Decided)
 	for _, m := range p.Members {
 		times = append(times, m.At)
 	}

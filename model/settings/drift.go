@@ -69,8 +69,12 @@ func HasExpanded(name, running, given string) bool {
 // Accumulates reports whether a value changes only the flags that it names, in a statement as in an option file.
 func Accumulates(name string) bool { return name == "optimizer_switch" }
 
-// isRounded reports whether the server has made a size a multiple of its unit.
+// isRounded reports whether the server has cut decimals, or made a size a multiple of its unit.
 func isRounded(name, running, written string) bool {
+	if shown, isNumber := quantity(running); isNumber && strings.Contains(running, ".") { // it has six decimals
+		given, wasNumber := quantity(written)
+		return wasNumber && math.Abs(shown-given) < 1e-6
+	}
 	have, want := ParseSize(running), ParseSize(written)
 	if !have.Known || !want.Known || !sizes.MatchString(name) {
 		return false
@@ -185,6 +189,8 @@ var renamed = map[string]string{
 	"tx_read_only": "transaction_read_only", "time_zone": "default_time_zone", "slow_query_log": "log_slow_query",
 	"long_query_time": "log_slow_query_time", "slow_query_log_file": "log_slow_query_file",
 	"min_examined_row_limit": "log_slow_min_examined_row_limit", "tmp_table_size": "tmp_memory_table_size",
+	"table_open_cache": "table_cache", "max_binlog_total_size": "binlog_space_limit",
+	"slave_parallel_threads": "slave_parallel_workers",
 }
 
 // Aliases returns every name of a setting.

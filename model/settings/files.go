@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -196,6 +197,7 @@ func (f *Files) Move() {
 	for _, t := range all {
 		option, isLate := t.Start.Option(), path.Base(t.File) == LateFile
 		p, line := f.InEffect(option)
+		isSwitch := t.line.Value() == "" || strings.HasPrefix(option, "skip_") // its spelling is its value
 		switch {
 		case option == ProviderList:
 			for _, key := range slices.Sorted(maps.Keys(t.keys)) {
@@ -203,7 +205,7 @@ func (f *Files) Move() {
 					f.Set(key, t.keys[key])
 				}
 			}
-		case isLate && (line == "" || t.line.Value() == "" || strings.HasPrefix(option, "skip_")):
+		case isLate && (line == "" || isSwitch):
 			f.Put(p, t.line)
 		case isLate:
 			f.Set(option, t.line.Value())
@@ -222,17 +224,17 @@ func (f *Files) Rewrites() (all []Rewrite) {
 	for file, lines := range f.lines {
 		r := Rewrite{File: file, Old: f.read[file], New: strings.Join(lines, "")}
 		r.Gone, r.Added = onlyIn(r.Old, r.New), onlyIn(r.New, r.Old)
-		if IsOurs(file) && r.New != r.Old && onlyIn(r.New, "") == nil {
+		if hasOptions := onlyIn(r.New, "") != nil; IsOurs(file) && r.New != r.Old && !hasOptions {
 			r.New = ""
 		}
 		if r.New != r.Old {
 			all = append(all, r)
 		}
 	}
-	order := func(r Rewrite) string {
-		return map[string]string{OwnFile: "~", LateFile: "~~"}[path.Base(r.File)] + r.File
-	}
-	slices.SortFunc(all, func(a, b Rewrite) int { return strings.Compare(order(a), order(b)) })
+	turn := map[string]int{OwnFile: 1, LateFile: 2}
+	slices.SortFunc(all, func(a, b Rewrite) int {
+		return cmp.Or(turn[path.Base(a.File)]-turn[path.Base(b.File)], strings.Compare(a.File, b.File))
+	})
 	return all
 }
 
@@ -243,7 +245,7 @@ func onlyIn(text, other string) (only []Line) {
 		others[strings.TrimSpace(line)] = true
 	}
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSpace(line); line != "" && !strings.Contains("#;[", line[:1]) && !others[line] {
+		if line = strings.TrimSpace(line); line != "" && !strings.ContainsAny(line[:1], "#;[") && !others[line] {
 			only = append(only, Line(line))
 		}
 	}

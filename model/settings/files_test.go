@@ -46,6 +46,7 @@ func TestOnlyWhatTheServerWouldTakeForASettingSetsIt(t *testing.T) {
 		{"max_conn=1", "max_connections", false},
 		{"AUTOSET-max-connections", "max_connections", true},
 		{"maximum-max_connections=1", "max_connections", false},
+		{"table_cache=1", "table_open_cache", true},
 		{"ssl", "ssl_ca", false},
 		{"server_audit=FORCE", "server_audit_events", false},
 		{"# max_connections=1", "max_connections", false},

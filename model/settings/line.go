@@ -65,7 +65,7 @@ func (l Line) Argument() string {
 }
 
 func quoteOf(value string) string {
-	if len(value) > 1 && strings.Contains(`"'`, value[:1]) && strings.HasSuffix(value, value[:1]) {
+	if len(value) > 1 && strings.ContainsAny(value[:1], `"'`) && strings.HasSuffix(value, value[:1]) {
 		return value[:1]
 	}
 	return ""

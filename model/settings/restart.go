@@ -49,12 +49,18 @@ func Resolved(written, table map[string]string) map[string]string {
 	resolved := make(map[string]string, len(written))
 	for option, value := range written {
 		name := FullName(option, table)
-		if _, isNumber := quantity(table[name]); isNumber || name != option {
+		if _, isNumber := quantity(table[name]); isNumber && !FollowsFileLimit(name) {
 			value = table[name]
 		}
 		resolved[name] = value
 	}
 	return resolved
+}
+
+// FollowsFileLimit reports whether a server lowers a setting to fit its limit of open files. A server that we ask has
+// another limit than one that its unit starts.
+func FollowsFileLimit(name string) bool {
+	return matches([]string{"max_connections", "open_files_limit", "table_cache", "table_open_cache*"}, name)
 }
 
 // isSecondName reports whether a setting is also listed under another name, with no less evidence.

@@ -58,7 +58,7 @@ func TestLinesForUnreadFilesKeepTheOptionsThatWereGiven(t *testing.T) {
 }
 
 func TestTheServersTableCorrectsTheFiles(t *testing.T) {
-	table := map[string]string{"max_connections": "300", "binlog_expire_logs_seconds": "864000", "tmpdir": "/x"}
+	table := map[string]string{"max_connections": "214", "binlog_expire_logs_seconds": "864000", "tmpdir": "/x"}
 	got := Resolved(map[string]string{"max_connectio": "300", "binlog_expire_logs_seconds": "60", "tmpdir": "/y"}, table)
 	want := map[string]string{"max_connections": "300", "binlog_expire_logs_seconds": "864000", "tmpdir": "/y"}
 	if !maps.Equal(got, want) {

@@ -38,9 +38,12 @@ func failingNode(yield func(*model.Snapshot) bool) {
 			Version: model.SnapshotVersion, Tick: uint64(second), At: modeltest.Noon.Add(time.Duration(second) * time.Second),
 			Cluster: "shop", Nodes: modeltest.Healthy(second), Headline: model.Headline{Text: "3 of 3 nodes Synced"},
 		}
-		modeltest.AddThreads(s.Nodes[0], model.Process{ID: 7, User: user, Host: client + ":5000", Command: "Query", Query: "UPDATE cards SET n = " + customer})
+		modeltest.AddThreads(s.Nodes[0], model.Process{
+			ID: 7, User: user, Host: client + ":5000", Command: "Query", Query: "UPDATE cards SET n = " + customer,
+		})
 		if second == 30 {
-			s.Events = []model.Event{{Number: 1, At: s.At, Level: model.LevelWarning, Text: "db2 does not answer | thread 7 of " + user + ", Query 3s: UPDATE cards SET n = " + customer}}
+			text := "db2 does not answer | thread 7 of " + user + ", Query 3s: UPDATE cards SET n = " + customer
+			s.Events = []model.Event{{Number: 1, At: s.At, Level: model.LevelWarning, Text: text}}
 		}
 		if !yield(s) {
 			return
@@ -51,7 +54,8 @@ func failingNode(yield func(*model.Snapshot) bool) {
 const errorLog = `2026-12-01 11:00:00 0 [ERROR] an old trouble
 2026-12-01 12:00:10 0 [Warning] Aborted connection 7 to db: 'shop' user: '` + user + `' host: '` + client + `' (Got timeout)
 2026-12-01 12:00:11 0 [Warning] Aborted connection 8 to db: 'shop' user: '` + user + `' host: '` + client + `' (Got timeout)
-2026-12-01 12:00:20 0 [ERROR] Slave SQL: Error 'Duplicate entry '` + customer + `' for key 'PRIMARY'' on query. Query: 'INSERT INTO cards VALUES (` + customer + `)'
+2026-12-01 12:00:20 0 [ERROR] Slave SQL: Error 'Duplicate entry '` + customer +
+	`' for key 'PRIMARY'' on query. Query: 'INSERT INTO cards VALUES (` + customer + `)'
 UPDATE cards SET n = ` + customer + `
 2026-12-01 12:00:25 0 [Note] WSREP: nothing of interest
 2026-12-01 12:00:40 0 [Note] mariadbd: ready for connections.
@@ -140,7 +144,10 @@ func TestABundleIsRedactedUnlessPlain(t *testing.T) {
 	s := source(t)
 	s.Plain = true
 	plain := unpacked(t, s)
-	for name, mark := range map[string]string{"recording.gtr": customer, "timeline.md": user, "logs/db1.log": "UPDATE cards SET n = " + customer, "actions.md": user} {
+	for name, mark := range map[string]string{
+		"recording.gtr": customer, "timeline.md": user, "actions.md": user,
+		"logs/db1.log": "UPDATE cards SET n = " + customer,
+	} {
 		if !strings.Contains(plain[name], mark) {
 			t.Errorf("%s has no %s: nothing is tested", name, mark)
 		}
@@ -202,8 +209,10 @@ func TestTheEvidenceOfAHangIsBundledLikeTheRest(t *testing.T) {
 		Cluster: "shop", Node: "db2", At: modeltest.Noon.Add(-time.Hour), Threads: []string{"77 Dl io_schedule"},
 		Missing:   []string{"InnoDB status: Access denied for user '" + user + "'"},
 		Processes: []model.Process{{User: user, Host: client + ":5000", Query: "UPDATE cards SET n = " + customer}},
-		InnoDB:    []string{"SEMAPHORES", "TRANSACTIONS", "INSERT '", "FILE I/O", customer + "'", "FILE I/O", "Pending flushes"},
-		Log:       errorlog.EvidenceLogLines(errorLog, time.UTC),
+		InnoDB: []string{
+			"SEMAPHORES", "TRANSACTIONS", "INSERT '", "FILE I/O", customer + "'", "FILE I/O", "Pending flushes",
+		},
+		Log: errorlog.EvidenceLogLines(errorLog, time.UTC),
 	}
 	if _, err := errorlog.SaveEvidence(errorlog.EvidenceDir(s.Audit.Path), &record); err != nil {
 		t.Fatal(err)

@@ -42,7 +42,7 @@ func (p pipePort) Accept() (net.Conn, error) {
 // ask returns "up" or "down", as for HAProxy's agent.
 func (p pipePort) ask(path string) string {
 	ours, theirs := net.Pipe()
-	defer ours.Close()
+	defer func() { _ = ours.Close() }() // a pipe
 	p <- theirs
 	_, _ = fmt.Fprintln(ours, path) // an error shows in the answer
 	line, _ := bufio.NewReader(ours).ReadString('\n')

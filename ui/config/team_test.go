@@ -14,7 +14,8 @@ import (
 
 func writeFor(t *testing.T, path, text string, mode os.FileMode) {
 	t.Helper()
-	err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), mode), os.Chmod(path, mode))
+	err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), mode),
+		os.Chmod(path, mode))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,8 @@ var overloadActions = map[string]string{
 	model.StopStatement: "kill the statement", model.CloseIdle: "close the idle connections",
 	model.FindIndex: "find its index", model.JustExplain: "find its index", model.LiftLimit: "lift the limit",
 	model.RefuseStatement: "hold the statement back in ProxySQL", model.RemoveQueryRule: "remove the rule",
-	model.RaiseConnections: "raise max_connections", model.WriteOptionFile: "move its values", model.Retire: "finish retiring it",
+	model.RaiseConnections: "raise max_connections", model.WriteOptionFile: "move its values",
+	model.Retire: "finish retiring it",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.

@@ -27,16 +27,18 @@ func (e *Event) nameCluster(target string) {
 	e.Console = "galeratop " + target
 	f := &e.Finding
 	f.Do, f.Rivals = slices.Clone(f.Do), slices.Clone(f.Rivals)
-	texts := []*string{&e.Headline, &f.Title, &f.Why}
+	complete := func(text *string) {
+		if named := withCluster(*text, target); named != *text {
+			*text, f.Marks = named, nil
+		}
+	}
+	complete(&e.Headline)
+	complete(&f.Title)
+	complete(&f.Why)
 	for i := range f.Do {
-		texts = append(texts, &f.Do[i])
+		complete(&f.Do[i])
 	}
 	for i := range f.Rivals {
-		texts = append(texts, &f.Rivals[i].Check)
-	}
-	for _, text := range texts {
-		if complete := withCluster(*text, target); complete != *text {
-			*text, f.Marks = complete, nil
-		}
+		complete(&f.Rivals[i].Check)
 	}
 }

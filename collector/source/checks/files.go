@@ -62,7 +62,7 @@ func (c *Site) readFileSettings(
 	}
 	written := settings.Resolved(options.Value.Values, table)
 	found := nextValues(server.Flavour, written, table)
-	// Without sudo, which only those allow for this who let galeratop write. Our own files are readable.
+	// The usual sudo rules do not allow this search. It needs none, since anybody can read galeratop's own files.
 	if files, err := host.ReadOptionFiles(ctx, way.WithoutSudo(), name, facts, server.Release); err == nil {
 		files.Table = table
 		isTwice := func(option string) bool { return options.Value.Earlier[option] != "" }
@@ -81,9 +81,12 @@ func (c *Site) readFileSettings(
 
 func nextValues(flavour model.Flavour, written, table map[string]string) *model.FileSettings {
 	provider := model.ProviderOptions(written[settings.ProviderList])
-	found := &model.FileSettings{Next: maps.Collect(maps.All(table))}
+	found := &model.FileSettings{Next: map[string]string{}}
 	found.Written = slices.AppendSeq(slices.Collect(maps.Keys(written)), maps.Keys(provider))
 	for name, value := range table {
+		if file := settings.FileSettingOf(written, name); file.Set && settings.FollowsFileLimit(name) {
+			value = file.Value
+		}
 		found.Next[name] = privacy.MaskSetting(name, value)
 	}
 	for _, name := range append(slices.Collect(maps.Keys(settings.ProviderDefaults)), "gcs.fc_limit") {
@@ -108,17 +111,4 @@ func changesAtRestart(
 		changes = append(changes, model.SettingChange{Name: change.Name, Now: now, Next: next})
 	}
 	return changes, nil
-}
-
-func (c *Site) retireLeft() source.Source {
-	return &source.Of[bool]{
-		ID: "retire-left", Timeout: timeout, Wait: source.UsualWait,
-		Applies: func(source.Job) bool { return c.RetireLeft != nil && c.Hosts.Known() },
-		Due:     func(j source.Job, _ *bool) bool { return j.Age() >= often || (!j.Node.Up() && j.Age() >= timeout) },
-		Read: func(_ context.Context, j source.Job, left *bool) error {
-			*left = c.RetireLeft(j.Snapshot, j.Node)
-			return nil
-		},
-		Put: func(j source.Job, left bool) { j.Node.Found.RetireLeft = left },
-	}
 }

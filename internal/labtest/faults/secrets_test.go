@@ -74,7 +74,7 @@ func TestMarkedSettingsReachNoOutputOrFile(t *testing.T) {
 	rows, err := c.Node(1).DB().QueryContext(t.Context(), `SELECT LOWER(variable_name), IFNULL(global_value, '')
 		FROM information_schema.system_variables WHERE variable_type = 'VARCHAR'`)
 	must(t, err)
-	defer rows.Close()
+	defer func() { must(t, rows.Close()) }()
 	shown := 0
 	for rows.Next() {
 		var name, value string
@@ -127,7 +127,7 @@ func TestMarkedSettingsReachNoOutputOrFile(t *testing.T) {
 func gunzipped(t *testing.T, path string) string {
 	file, err := os.Open(path)
 	must(t, err)
-	defer file.Close()
+	defer func() { must(t, file.Close()) }()
 	r, err := gzip.NewReader(file)
 	must(t, err)
 	data, err := io.ReadAll(r)

@@ -29,10 +29,6 @@ var fileRules = []rule.Rule{
 		ID: "starts-differently", Level: model.LevelNotice, Kind: model.KindForecast,
 		Source: filesSource, Find: findDifferentStarts, Reads: []string{"next-start", "stopped-files"},
 	},
-	{
-		ID: "retire-unfinished", Level: model.LevelWarning, Kind: model.KindExposed, Covers: []string{"held"},
-		Source: "galeratop's journal", Find: findHalfRetired, Reads: []string{"retire-left"},
-	},
 }
 
 func withFiles(v *rule.View) []*model.Node {
@@ -45,7 +41,7 @@ func findHiddenOptions(v *rule.View) (out []model.Finding) {
 		f := model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Action: model.WriteOptionFile,
 			Why: "Whatever you write for these options in your own files has no effect.",
-			Do:  []string{"Press a in the console. It moves the values into your lines, and shows those first."},
+			Do:  []string{"In the console, press v, select this, and press a. That moves the values into your lines."},
 		}
 		for _, line := range n.Found.Files.Hiding {
 			options = append(options, line.Option)
@@ -98,13 +94,15 @@ func findDifferentStarts(v *rule.View) (out []model.Finding) {
 	nodes, written := withFiles(v), map[string]bool{}
 	for _, n := range nodes {
 		for _, name := range n.Found.Files.Written {
-			written[name] = !isPerNode(name)
+			if !isPerNode(name) {
+				written[name] = true
+			}
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(written)) {
 		var values lists.Groups[string, *model.Node]
 		for _, n := range nodes {
-			if next, isKnown := n.Found.Files.Next[name]; isKnown && written[name] {
+			if next, isKnown := n.Found.Files.Next[name]; isKnown {
 				values.Add(sameAs(values.Keys, name, shownValue(name, next)), n)
 			}
 		}
@@ -129,17 +127,17 @@ func wouldPart(name string, values *lists.Groups[string, *model.Node]) bool {
 	changes := func(n *model.Node) bool {
 		return slices.ContainsFunc(n.Found.Files.Changes, func(c model.SettingChange) bool { return c.Name == name })
 	}
-	running, isChanging := 0, false // running counts the values of the nodes that are up
+	valuesOfRunning, isChanging := 0, false
 	for _, nodes := range values.Of {
 		isChanging = isChanging || slices.ContainsFunc(nodes, changes)
 		if slices.ContainsFunc(nodes, (*model.Node).Up) {
-			running++
+			valuesOfRunning++
 		}
 	}
 	if class == settings.ConfigEqual {
-		return isChanging || running < len(values.Keys)
+		return isChanging || valuesOfRunning < len(values.Keys)
 	}
-	return running == 1 // only stopped nodes differ, as if they had missed a change
+	return valuesOfRunning == 1 // only stopped nodes differ, as if they had missed a change
 }
 
 func differentStart(name string, values *lists.Groups[string, *model.Node]) model.Finding {
@@ -160,16 +158,4 @@ func differentStart(name string, values *lists.Groups[string, *model.Node]) mode
 		}
 	}
 	return f
-}
-
-func findHalfRetired(v *rule.View) (out []model.Finding) {
-	for _, n := range model.NodesWhere(v.Nodes, func(n *model.Node) bool { return n.Found.RetireLeft }) {
-		out = append(out, model.Finding{
-			About: n.ID, Nodes: []string{n.ID}, Action: model.Retire, Title: "The retirement of " + n.Name + " is unfinished",
-			Why:      "It may be drained, stopped and held, while colleagues still expect it and a recovery would start it.",
-			Do:       []string{"Press a in the console. Retire reads what is there, and does the rest."},
-			Evidence: []model.Evidence{rule.Reported(n, "last action", "retire, interrupted")},
-		})
-	}
-	return out
 }

@@ -29,6 +29,7 @@ var Rules = rule.Table(
 	[]rule.Rule{
 		durability,
 		sharedNames,
+		halfRetired,
 		halfChanged,
 		backupRule,
 		{

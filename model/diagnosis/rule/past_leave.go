@@ -31,10 +31,7 @@ func (p *Past) updateLeaves(s *model.Snapshot) {
 			continue
 		}
 		if l.listed && !isMember {
-			l.stopped = time.Time{}
-			if l.joined && witnessed && !hangs(n) && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
-				l.stopped, l.stops = s.At, append(l.stops, s.At)
-			}
+			l.depart(s, n, witnessed)
 		}
 		if n.Up() || (isMember && commits) { // no commit succeeds without the answer of every member
 			l.alive = s.At
@@ -42,6 +39,14 @@ func (p *Past) updateLeaves(s *model.Snapshot) {
 		l.listed, l.joined = isMember, isMember && (l.joined || n.Synced())
 		l.stops = slices.DeleteFunc(l.stops, func(t time.Time) bool { return s.At.Sub(t) > FlapSpan })
 		n.Found.Stopped, n.Found.Stops = l.stopped, len(l.stops)
+	}
+}
+
+// depart notes that a node is no longer a member, and whether it has left in order.
+func (l *leave) depart(s *model.Snapshot, n *model.Node, witnessed bool) {
+	l.stopped = time.Time{}
+	if l.joined && witnessed && !hangs(n) && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
+		l.stopped, l.stops = s.At, append(l.stops, s.At)
 	}
 }
 
