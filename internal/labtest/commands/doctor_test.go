@@ -68,14 +68,16 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 
 	t.Run("doctor's statements close the gaps, and its option the last one", func(t *testing.T) {
 		after := labtest.CloseAllGaps(t, c.Nodes(), all)
-		if got := labtest.WithStatus(after[0], doctor.Missing); len(got) > 0 {
-			t.Errorf("db1 lacks %v", got)
+		for _, n := range after {
+			if got := labtest.WithStatus(n, doctor.Missing); len(got) > 0 {
+				t.Errorf("%s lacks %v", n.Name, got)
+			}
 		}
-		if got := labtest.WithStatus(after[1], doctor.Missing); !slices.Equal(got, []string{"performance-schema"}) {
-			t.Fatalf("db2 lacks %v", got)
+		if got := labtest.WithStatus(after[1], doctor.Optional); !slices.Contains(got, "performance-schema") {
+			t.Fatalf("db2 is offered only %v", got)
 		}
 		gap := after[1].Checks[slices.IndexFunc(after[1].Checks,
-			func(c doctor.Check) bool { return c.Status == doctor.Missing })]
+			func(c doctor.Check) bool { return c.ID == "performance-schema" })]
 		key, value, _ := strings.Cut(gap.Fix.Options[0], " = ")
 		two.SetOption(key, value)
 		must(t, two.Stop(t.Context()))

@@ -4,10 +4,10 @@ package faults
 
 import (
 	"compress/gzip"
+	"encoding/base64"
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -48,11 +48,13 @@ var (
 	}
 )
 
+// encryptedKeys is a file with one key, after openssl enc -aes-256-cbc -md sha1 with the mark as its password.
+const encryptedKeys = "U2FsdGVkX19iKGT/zjgDDW+1G+0+NU0Z7ewQU+1kIuRwACypnRlzvL1HVqjb9ExG5NyY4Rvb0wK7nonsdVlxQA=="
+
 func startWithMarkedSettings(t *testing.T) *cluster.Cluster {
-	plain := program.File(t, "keys", "1;"+strings.Repeat("ab", 32)+"\n")
-	keys := plain + ".enc"
-	must(t, exec.CommandContext(t.Context(),
-		"openssl", "enc", "-aes-256-cbc", "-md", "sha1", "-pass", "pass:"+mark, "-in", plain, "-out", keys).Run())
+	encrypted, err := base64.StdEncoding.DecodeString(encryptedKeys)
+	must(t, err)
+	keys := program.File(t, "keys", string(encrypted))
 	for dir := filepath.Dir(keys); dir != os.TempDir(); dir = filepath.Dir(dir) {
 		must(t, os.Chmod(dir, 0o755)) // the server has a user of its own
 	}
