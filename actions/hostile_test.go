@@ -123,7 +123,7 @@ func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
 	}
 	survey := &kill.Survey{Selector: kill.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}
 	offer := &queryrule.Offer{Survey: survey, Instances: []queryrule.Instance{{Name: "lb1"}}}
-	return offer.Plan(&behindProxy, actions.Session{}, queryrule.Divert)
+	return offer.Plan(&behindProxy, actions.Session{})
 }
 
 func indexTurn(t *testing.T, s *site, n *model.Node) alter.Turn {

@@ -60,6 +60,7 @@ type Blame struct {
 	Table     string // set if many statements on this table are to blame, and not one
 	User      string
 	Host      string // the client that leaks connections, if one is named
+	Holders   bool   // only the copies of Form that hold many rows are to blame
 	QueryRule QueryRule
 	Threads   []uint64 // all sessions of the backup that the finding's thread belongs to
 	Spared    uint64   // the thread of a backup that the finding advises to let finish

@@ -87,7 +87,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, limit int64) *
 	const has = "The account has %s on %s now."
 	p.AddEffect(fmt.Sprintf(has, humanize.Count(v.Connections, "connection"), v.NodeNames(s)))
 	p.AddRisk("Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
-	v.AddRollback(p)
+	p.AddEffect(kill.SparesChanges)
 	addReach(p, s)
 	p.AddUnknownRisk(kill.IdleUnknown)
 	if len(changes) > 0 {

@@ -39,6 +39,7 @@ type AtOnce struct {
 	Copies Copies
 	Called bool // stored procedures may run on the table
 	Preset bool // galeratop has chosen this way, and so must not abort a CALL
+	use    use
 	notes  []ddlimpact.Note
 }
 
@@ -46,7 +47,7 @@ type AtOnce struct {
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
 	j, err := Judge(ctx, r, f.script()[0], ddlimpact.Options{Private: true})
-	f.Called = all.mayBeCalled(ctx, r, change.Table)
+	f.Called, f.use = all.mayBeCalled(ctx, r, change.Table), all.useOf(ctx, r, change.Table)
 	if err != nil {
 		f.notes = []ddlimpact.Note{{Verdict: ddlimpact.Unknown, Text: model.Printable(err.Error(), 300)}}
 		return f
@@ -86,6 +87,10 @@ func (f *AtOnce) statement(hidden bool) string {
 	if !f.halfDone() && !sparesReplicas {
 		return sql
 	}
+	return f.ifMissing(sql)
+}
+
+func (f *AtOnce) ifMissing(sql string) string {
 	table := "ALTER TABLE " + f.Change.Table.SQL()
 	if rest, adds := strings.CutPrefix(sql, table+" ADD INDEX "); adds {
 		return table + " ADD INDEX IF NOT EXISTS " + rest
@@ -111,24 +116,35 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	if f.Repeats() {
 		return f.planRepetition(s, session)
 	}
+	if f.Locally() {
+		return f.planLocally(s, session)
+	}
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.script()...)
 	p.Subject = f
 	p.AddRisk("All writes wait for " + f.Stall.String() + ".")
 	if f.Called {
 		p.AddRisk(AbortsCalls)
 	}
-	f.addSnapshotEffects(p)
-	for _, c := range f.Copies { // a change that fails on one node only gets that node expelled
-		turn := Turn{Change: f.Change, Node: c.Node.ID, Copies: f.Copies}
-		for _, check := range slices.DeleteFunc(turn.fits(), isMet) {
-			p.Add(check)
-		}
+	if f.use.inTransactions {
+		p.AddRisk(AbortsTransactions)
 	}
+	f.addSnapshotEffects(p)
+	f.addFit(p)
 	f.addObstacles(p, f.notes)
 	if f.halfDone() && !f.isBuilt() && serverOf(f.Copies[0].Node).Flavour != model.FlavourMariaDB {
 		p.Reject(actions.NewRefusal(CodeDiffers, "some nodes have the change already, and MySQL cannot pass over them"))
 	}
 	return p
+}
+
+// addFit checks each copy: a change that fails on one node only gets that node expelled.
+func (f *AtOnce) addFit(p *actions.Plan) {
+	for _, c := range f.Copies {
+		turn := Turn{Change: f.Change, Node: c.Node.ID, Copies: f.Copies}
+		for _, check := range slices.DeleteFunc(turn.fits(), isMet) {
+			p.Add(check)
+		}
+	}
 }
 
 func (f *AtOnce) addObstacles(p *actions.Plan, notes []ddlimpact.Note) {
@@ -146,14 +162,21 @@ func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcom
 		return notRun(known.Code, known.Evidence)
 	}
 	f, s := Forecast(ctx, r.Runner, old.Change, all), reread(ctx, r)
-	if old.Preset && f.Called { // the CALLs have begun since the way was chosen
+	f.use.inTransactions = f.use.inTransactions || old.Locally() // the way that was confirmed stays
+	switch {
+	case old.Locally() && !f.Locally() && !f.Repeats():
+		return notRun(CodeNotHarmless, "the table has been written to since the way was chosen")
+	case f.Locally():
+	case old.Preset && f.Called: // the CALLs have begun since the way was chosen
 		return notRun(CodeCalled, AbortsCalls)
-	}
-	if f.Stall.Low > old.Stall.High {
+	case f.Stall.Low > old.Stall.High:
 		return notRun(CodeNotHarmless, "all writes would now wait for "+f.Stall.String())
 	}
 	if p := f.Plan(s, r.Runner.Options.Session); p.Refusal() != "" {
 		return notRun(p.RefusalCode(), p.Refusal())
+	}
+	if f.Locally() {
+		return f.buildLocally(ctx, r, step, s)
 	}
 	n := s.Node(r.Plan.Steps[step].Node)
 	if !f.Hides() {

@@ -86,16 +86,21 @@ func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run) error {
 	if err != nil {
 		return err
 	}
+	return awaitOlderOn(ctx, r, now.Copies)
+}
+
+// awaitOlderOn waits for the transactions that have begun before now.
+func awaitOlderOn(ctx context.Context, r *actions.Run, all Copies) error {
 	builtAt := time.Now()
 	checkAll := func(counts func(written int64) bool) error {
-		for _, c := range now.Copies {
+		for _, c := range all {
 			if err := checkNoneOlder(ctx, r.Runner, c.Node, builtAt, counts); err != nil {
 				return fmt.Errorf("on %s, %w", c.Node.Name, err)
 			}
 		}
 		return nil
 	}
-	err = retry(r, snapshotWait, func() error { return checkAll(func(int64) bool { return true }) })
+	err := retry(r, snapshotWait, func() error { return checkAll(func(int64) bool { return true }) })
 	if err == nil || errors.Is(err, errCancelled) {
 		return err
 	}

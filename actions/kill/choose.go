@@ -28,7 +28,9 @@ const (
 	protected
 	alreadyEnding
 	isCommitting
+	hasWritten
 	tooLarge
+	blocksNobody
 	unlisted
 	inCall
 	inTransaction
@@ -47,13 +49,15 @@ var reasonTexts = [reasons]string{
 	protected:     "protected (as a schema change is)",
 	alreadyEnding: "already ending",
 	isCommitting:  "already committing",
+	hasWritten:    "in a transaction that has changed rows",
+	blocksNobody:  "blocking nobody",
 	tooLarge:      "too large to roll back",
 	unlisted:      "in a transaction of unknown size",
 	inCall:        "inside a stored procedure",
 	inTransaction: "inside a transaction",
 	inAutocommit:  "outside a transaction",
 	unsorted:      "too new to rule out a transaction",
-	mayHold:       "possibly holding a transaction or a lock",
+	mayHold:       "possibly holding changes or a lock",
 	inUse:         "not idle for that long yet",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",
@@ -61,7 +65,7 @@ var reasonTexts = [reasons]string{
 }
 
 // decide returns how a thread that is covered is ended, or why it is left alone.
-func (v *Survey) decide(r *reading, t *thread) (ending, reason) {
+func (v *Survey) decide(_ *reading, t *thread) (ending, reason) {
 	switch {
 	case threads.Protected(t.Process, t.Node.Sample) != "":
 		return leftAlone, protected
@@ -70,7 +74,9 @@ func (v *Survey) decide(r *reading, t *thread) (ending, reason) {
 	case v.Filter != nil && !v.Filter.Certain(&t.Thread):
 		return leftAlone, tooLong
 	case t.Idle():
-		return closeUnless(r.sparesIdle(t, v.leastIdle()))
+		return closeUnless(sparesIdle(t, v.leastIdle()))
+	case v.Holders:
+		return v.endHolder(t)
 	}
 	how, why := safeEnding(t)
 	if why = cmp.Or(why, v.sparesStatement(t)); why != none {
@@ -98,10 +104,6 @@ func (v *Survey) sparesStatement(t *thread) reason {
 		return inAutocommit
 	case t.unsorted && t.inTransaction != model.On && v.sparesOneKind():
 		return unsorted
-	case t.written.V > v.mostRows():
-		return tooLarge
-	case !t.written.Known && !v.price.unknown:
-		return unlisted
 	}
 	return none
 }
@@ -114,33 +116,22 @@ func (v *Survey) sparesTransactions() bool { return v.MostAutocommit && !v.Broad
 // autocommit=0. Its next copy is then outside one, and a kill would leave the write before it committed.
 func (v *Survey) sparesAutocommit() bool { return v.mostInTransactions && !v.Broad }
 
-func (r *reading) sparesIdle(t *thread, idleFor time.Duration) reason {
+// sparesIdle lets a connection be closed although it has read. With autocommit off, each SELECT leaves a transaction.
+func sparesIdle(t *thread, idleFor time.Duration) reason {
+	const betweenStatements = 15 * time.Second // longer than a transaction at work pauses
 	sample := t.Node.Sample
-	holds := func(l model.Lock) bool { return l.Thread == t.ID }
+	holds := func(l model.Lock) bool { // a transaction has the metadata lock of each table that it has read
+		return l.Thread == t.ID && (l.Kind != model.LockMetadata || !t.listed)
+	}
 	switch {
-	case t.Time < max(idleFor, r.sinceTransactions): // it may have begun one since they were read
+	case t.Time < idleFor, t.listed && t.Time < betweenStatements:
 		return inUse
-	case t.origin.InUse:
-		return mayHold
-	case t.Trx != nil || !sample.Slow.Transactions.Complete():
+	case t.origin.InUse, whyNotEmpty(t) != none, t.locked > 0:
 		return mayHold
 	case threads.Fresh(sample.Slow.Locks, sample.At) && slices.ContainsFunc(sample.Slow.Locks.Known, holds):
 		return mayHold
 	}
 	return none
-}
-
-// price is what the kills of a survey would roll back.
-type price struct {
-	rows    int64
-	usual   int64 // the rows of the median copy
-	unknown bool  // InnoDB has not listed all transactions
-}
-
-// mostRows is the largest rollback of one thread that the person confirms.
-func (v *Survey) mostRows() int64 {
-	const trifle = 10_000 // rows; they are rolled back in a fraction of a second
-	return 2*v.price.usual + trifle
 }
 
 func (v *Survey) sparesOneKind() bool { return v.sparesTransactions() || v.sparesAutocommit() }

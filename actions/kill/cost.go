@@ -18,7 +18,7 @@ func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 	if trx == nil {
 		return
 	}
-	if k.subject.kind == Connection || t.Guarded {
+	if k.subject.kind == Connection {
 		k.rollback += trx.Modified
 		k.longest = max(k.longest, trx.Age)
 		return
@@ -66,7 +66,7 @@ func (k *killPlanner) finish() *actions.Plan {
 	}
 	switch {
 	case k.count == 0:
-	case k.subject.kind == Connection, k.subject.guarded:
+	case k.subject.kind == Connection:
 		k.connectionEffects()
 	case k.count > k.committing:
 		k.queryEffects()
@@ -91,9 +91,6 @@ func (k *killPlanner) title() string {
 			what := k.subject.targets[s.Target].label()
 			if k.subject.kind == Connection {
 				return "Kill the connection of " + what
-			}
-			if k.subject.guarded {
-				return "End the statement of " + what
 			}
 			return "Kill the query of " + what
 		}
@@ -137,11 +134,10 @@ func (k *killPlanner) connectionEffects() {
 	if k.trxUnknown {
 		p.AddUnknownRisk("The open transactions could not be read, so an unknown number of rows is rolled back.")
 	}
-	if k.subject.mayClose() {
-		p.AddRisk(EndingOn(k.nodes))
-	} else {
-		p.AddRisk(humanize.Agree(k.count, "The client loses its connection, and may reconnect.",
-			fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
+	p.AddRisk(humanize.Agree(k.count, "The client loses its connection, and may reconnect.",
+		fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
+	if k.rollback > 0 {
+		p.AddUnknownRisk("A driver that reconnects silently can commit the rest of its work alone.")
 	}
 	k.commonUnknowns()
 }

@@ -137,7 +137,7 @@ func (p *post) pass(ctx context.Context, out *pass) error {
 		p.sparesAll(out)
 		return nil
 	}
-	err := p.killDue(ctx, out, !p.crew.Idle)
+	err := p.killDue(ctx, out, true)
 	p.done = p.policy.isDone(out, p.attempts) && err == nil
 	p.doneOnce = p.doneOnce || p.done || len(out.sent) > 0
 	return err

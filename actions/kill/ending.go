@@ -1,9 +1,8 @@
 package kill
 
 import (
-	"slices"
+	"cmp"
 
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -22,30 +21,38 @@ const (
 	whileRunning
 )
 
-// safeEnding decides how a statement may be ended, unless a person has chosen that for this one thread. After an
-// error, a client that does not roll back commits half of its work with its next BEGIN. So only a statement that is
-// proved to have no transaction keeps its connection. A KILL QUERY without a query ID could hit the next statement,
-// which may be inside one.
+// safeEnding decides how a statement may be ended, unless a person has chosen that for this one thread. No KILL ends
+// a transaction whole: after an error, a careless client commits its first half, and after a lost connection, a
+// driver that reconnects commits the second. So only one that has changed nothing is touched, and it keeps its
+// connection.
 func safeEnding(t *thread) (ending, reason) {
+	if why := cmp.Or(whyInDoubt(t), whyNotEmpty(t)); why != none {
+		return leftAlone, why
+	}
+	return byQuery, none
+}
+
+// whyInDoubt returns why a part of a thread's work may be committed whatever is done to it.
+func whyInDoubt(t *thread) reason {
 	switch {
-	case t.call != overload.NoSign: // the procedure may have committed a part
-		return leftAlone, inCall
+	case t.call != overload.NoSign:
+		return inCall
 	case threads.CommitBegun(t.Process):
-		return leftAlone, isCommitting
-	case t.autocommit && t.QueryID.Known && !t.restless:
-		return byQuery, none
+		return isCommitting
 	}
-	return whileRunning, none
+	return none
 }
 
-// EndingOn says in a plan what safeEnding does on some nodes.
-func EndingOn(nodes []*model.Node) string {
-	if slices.ContainsFunc(nodes, LacksQueryIDs) {
-		return "Each client loses its connection, and its whole transaction is rolled back."
+// whyNotEmpty returns none if a thread's transaction is proved to have changed no row.
+func whyNotEmpty(t *thread) reason {
+	switch {
+	case !t.written.Known:
+		return unlisted
+	case t.written.V > 0:
+		return hasWritten
 	}
-	return "A SELECT in autocommit gets error 1317. Any other client loses its connection, and its whole " +
-		"transaction is rolled back."
+	return none
 }
 
-// InDoubt is what cannot be known when the connection of a write is closed.
-const InDoubt = "A write that begins its commit in the instant of the KILL stands, and its client is not told."
+// SparesChanges says in a plan what safeEnding leaves alone.
+const SparesChanges = "A transaction that has changed a row is left alone."

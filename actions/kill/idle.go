@@ -22,7 +22,7 @@ func (s *Selector) leastIdle() time.Duration {
 }
 
 func (s *Selector) idleStep() string {
-	return "KILL CONNECTION for each that is idle for " + humanize.Span(s.leastIdle()) + " and has no transaction"
+	return "KILL CONNECTION for each that is idle for " + humanize.Span(s.leastIdle()) + " and has changed nothing"
 }
 
 // addSlotEffects says what becomes of the slots in each HAProxy that leads to the nodes. HAProxy counts a session until

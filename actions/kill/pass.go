@@ -91,31 +91,34 @@ func (w *sweeper) sparesAll(out *pass) {
 // killDue ends a pass. examines is false if no decision depends on more than the row.
 func (w *sweeper) killDue(ctx context.Context, out *pass, examines bool) error {
 	due := w.policy.due(out.read, out.copies, w.attempts)
-	if examines && slices.ContainsFunc(due, func(t *thread) bool { return t.Active() }) {
-		if err := w.examine(ctx, out.read, out.at); err != nil {
+	mayBeHit := func(t *thread) bool { return t.Active() || t.Time >= w.idleFor }
+	if examines && slices.ContainsFunc(due, mayBeHit) {
+		hasStatements := slices.ContainsFunc(due, func(t *thread) bool { return t.Active() })
+		if err := w.examine(ctx, out.read, hasStatements); err != nil {
 			return err
 		}
 	}
 	victims := w.policy.order(out.read, due, w.choose(due, out))
-	if !w.picked {
-		listed := listedFirst(victims)
-		victims, out.unfinished = listed, out.unfinished || len(listed) < len(victims)
-	}
+	// InnoDB cuts a long list of transactions. Once those that it shows are gone, it shows the next.
+	isUnlisted := func(t *thread) bool { return t.spared == unlisted }
+	out.unfinished = out.unfinished || (len(victims) > 0 && slices.ContainsFunc(due, isUnlisted))
 	err := w.kill(ctx, slices.Clone(victims), out)
 	return cmp.Or(err, w.freeSlots(ctx, victims, out))
 }
 
-// examine reads what decides on a statement beyond its row.
-func (w *sweeper) examine(ctx context.Context, read *reading, at time.Time) error {
+// examine reads what decides on a thread beyond its row.
+func (w *sweeper) examine(ctx context.Context, read *reading, hasStatements bool) error {
 	const share = 4 // InnoDB's status may take so many times the bytes that statements may
-	if err := w.markCalls(ctx, read, storedproc.Read); err != nil {
-		return err
+	if hasStatements {
+		if err := w.markCalls(ctx, read, storedproc.Read); err != nil {
+			return err
+		}
 	}
 	bytes, err := w.readWritten(ctx, read)
-	if err != nil {
+	w.budget.Spend(bytes/share, time.Now())
+	if err != nil || !hasStatements {
 		return err
 	}
-	w.budget.Spend(bytes/share, at)
 	return w.readAutocommit(ctx, read)
 }
 
@@ -126,7 +129,7 @@ func (w *sweeper) choose(due []*thread, out *pass) (victims []*thread) {
 		switch t.spared {
 		case none:
 			victims = append(victims, t)
-		case tooLarge, unlisted, inCall, inTransaction, inAutocommit:
+		case hasWritten, tooLarge, unlisted, inCall, inTransaction, inAutocommit:
 			spared[t.ID] = true
 			if !w.spared[t.ID] {
 				out.spared++

@@ -13,7 +13,6 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/threadfilter"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -28,9 +27,8 @@ type Pick struct {
 	Hit Sighting
 	// Alone is true for a statement that is known to run outside the total order.
 	Alone bool
-	// Guarded is true unless a person has chosen the KILL for this very thread; see safeEnding. Closed is true if the
-	// last KILL was one of its connection.
-	Guarded, Closed bool
+	// Guarded is true unless a person has chosen the KILL for this very thread; see safeEnding.
+	Guarded bool
 }
 
 // Protected is threads.Protected, but lets a schema change be cancelled while it runs alone and waits for its table.
@@ -70,8 +68,8 @@ func (all *picked) decide(_ *reading, t *thread) (ending, reason) {
 	switch pick := all.open[t.ID]; {
 	case pick.Protected(t.Process, t.Node.Sample) != "":
 		return leftAlone, protected
-	case pick.Guarded && all.Closes && t.call != overload.NoSign:
-		return leftAlone, inCall
+	case pick.Guarded && all.Closes:
+		return closeUnless(cmp.Or(whyInDoubt(t), whyNotEmpty(t)))
 	case all.Closes:
 		return byConnection, none
 	case pick.Guarded:
@@ -155,7 +153,7 @@ func (all *picked) settle(ctx context.Context, w *sweeper, p *pass, err error, l
 			all.settleUnhit(w, pick, p.read, rows[id], last)
 		}
 		if a != nil {
-			pick.Hit, pick.Closed, pick.Outcome.Ran = Sighting{&a.row, a.at}, a.closes, a.sent
+			pick.Hit, pick.Outcome.Ran = Sighting{&a.row, a.at}, a.sent
 		}
 		if pick.Outcome.Stage != actions.Waiting {
 			delete(all.open, id)

@@ -21,7 +21,7 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 	return planFor(&killSubject{kind: kind}, s, session, chosen)
 }
 
-// PlanAll returns the plan to end the statements of a crowd, so that no transaction stays open.
+// PlanAll returns the plan to end the statements of a crowd, as far as their transactions have changed nothing.
 func PlanAll(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey) *actions.Plan {
 	return planFor(&killSubject{kind: Query, guarded: true}, s, session, chosen)
 }
@@ -161,6 +161,10 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		k.exclude(target, actions.NewRefusal(CodeInCall, "it may run inside a stored procedure"))
 		return
 	}
+	if t.Guarded && HasChanges(n, t.key.Thread) {
+		k.exclude(target, actions.NewRefusal(CodeHasChanges, "its transaction has changed rows"))
+		return
+	}
 	t.gone.Store(false)
 	t.excluded.Store(false)
 	k.prepare(n)
@@ -173,9 +177,15 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		k.addCost(t, n)
 	}
 	k.plan.Steps = append(k.plan.Steps, actions.Step{
-		Node: n.ID, Name: n.Name, Text: k.subject.statement(n, t.Row), Target: target,
+		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.Row), Target: target,
 		About: aboutThread(t.Row),
 	})
+}
+
+// HasChanges reports whether the snapshot shows changed rows in a thread's transaction.
+func HasChanges(n *model.Node, thread uint64) bool {
+	trx := threads.OpenTransaction(n, thread)
+	return trx != nil && trx.Modified > 0
 }
 
 // refusal returns why a target cannot be killed, or nil.
@@ -243,17 +253,6 @@ func (k *killPlanner) prepare(n *model.Node) {
 		})
 	}
 }
-
-// statement is killStatement, or the choice that is made just before the KILL.
-func (s *killSubject) statement(n *model.Node, p *model.Process) string {
-	if s.mayClose() {
-		return fmt.Sprintf("KILL thread %d: its connection, or its query if that is a SELECT in autocommit", p.ID)
-	}
-	return killStatement(s.kind, n, p)
-}
-
-// mayClose reports whether a kill of statements ends connections too.
-func (s *killSubject) mayClose() bool { return s.guarded && s.kind == Query }
 
 // killStatement returns the KILL that a plan shows. On MariaDB it names the query ID, which the server refuses
 // once a later query of the same session is under way.

@@ -93,7 +93,7 @@ type surplus struct {
 
 func (s surplus) decide(read *reading, t *thread) (ending, reason) {
 	if t.Idle() && threads.Protected(t.Process, t.Node.Sample) == "" {
-		return closeUnless(read.sparesIdle(t, 0))
+		return closeUnless(sparesIdle(t, time.Second))
 	}
 	how, why := s.repeated.decide(read, t)
 	if how == byQuery {
@@ -121,13 +121,4 @@ func (s surplus) order(read *reading, _, victims []*thread) []*thread {
 func oldestFirst(all []*thread) []*thread {
 	slices.SortStableFunc(all, func(a, b *thread) int { return cmp.Compare(b.Time, a.Time) })
 	return all
-}
-
-// InnoDB cuts a long list of transactions. Once those that it shows are gone, it shows the next.
-func listedFirst(victims []*thread) []*thread {
-	unknown := func(t *thread) bool { return t.Active() && !t.written.Known }
-	if known := slices.DeleteFunc(slices.Clone(victims), unknown); len(known) > 0 {
-		return known
-	}
-	return victims
 }

@@ -48,11 +48,11 @@ type examined struct {
 	// statement.
 	written       model.Num
 	inTransaction model.Flag
-	listed        bool // InnoDB's status has its transaction
-	// autocommit is true if it is proved to be a SELECT outside any transaction. unsorted is true if it is too new for
-	// that proof.
-	autocommit, unsorted bool
-	call                 overload.Sign
+	listed        bool  // InnoDB's status has its transaction
+	locked        int64 // rows
+	waits         bool  // for a lock of InnoDB
+	unsorted      bool  // it is too new to tell whether it runs inside a transaction
+	call          overload.Sign
 }
 
 // reads reports whether the statement is a SELECT.
@@ -60,9 +60,8 @@ func (t *thread) reads() bool { return overload.Selects.MatchString(t.form) }
 
 // reading is what a node's threads do.
 type reading struct {
-	threads           []thread
-	asked, answered   time.Time
-	sinceTransactions time.Duration
+	threads         []thread
+	asked, answered time.Time
 }
 
 // reader reads one node again and again.
@@ -132,7 +131,6 @@ func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
 		" FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() AND %s", queryID, milliseconds, limit, where)
 	err := r.session.Each(ctx, sql, 9, func(row db.Row) { out.threads = append(out.threads, r.threadOf(row, limit)) })
 	out.answered = r.options.Clock()
-	out.sinceTransactions = time.Since(r.transactionsAt) + innoDBCache
 	r.addFacts(out)
 	return out, err
 }
@@ -194,9 +192,9 @@ func (r *reader) addFacts(read *reading) {
 	})
 }
 
-// readTransactions does so once a second at most: InnoDB renews that list only after nobody has read it for 100 ms.
+// readTransactions does so for a typed filter, once a second at most: InnoDB renews that list only after nobody has read it for 100 ms.
 func (r *reader) readTransactions(ctx context.Context) error {
-	asked, needed := time.Now(), r.typed || r.withIdle
+	asked, needed := time.Now(), r.typed
 	if !needed || asked.Sub(r.transactionsAt) < time.Second {
 		return nil
 	}
@@ -215,7 +213,8 @@ func (r *reader) readTransactions(ctx context.Context) error {
 }
 
 // readWritten finds out what the transactions of a reading have changed, and returns the bytes that this took. Only
-// InnoDB's status is new enough for a statement that began a moment ago.
+// InnoDB's status proves that: it is made for each reader, while INNODB_TRX stays the same for as long as anybody keeps
+// reading it. It is read after the process list, so it has all that a statement's transaction did before that began.
 func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err error) {
 	status := innodb.Status{Partial: true}
 	err = r.session.Each(ctx, "SHOW ENGINE INNODB STATUS", 3, func(row db.Row) {
@@ -232,6 +231,7 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 		t := &read.threads[i]
 		trx, listed := open[t.ID]
 		t.listed, t.written = listed, model.Num{V: trx.Modified, Known: listed || !status.Partial}
+		t.locked, t.waits = trx.Locked, trx.Wait != nil
 		switch {
 		case t.written.V > 0 && t.reads():
 			t.inTransaction = model.On
@@ -292,7 +292,6 @@ func (t *thread) sortBy(row model.Flag, listIsNewer bool) {
 	}
 	rowIsDue := row == model.Unknown && (t.listed || t.isStarting())
 	t.unsorted = !listIsNewer || rowIsDue
-	t.autocommit = !t.unsorted && row == model.Off && t.written.V == 0
 }
 
 // startingStates are those that a statement passes before InnoDB knows of it.

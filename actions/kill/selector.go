@@ -25,11 +25,13 @@ type Selector struct {
 	User  string
 	Form  string // the normal form of a whole statement
 	Table string // if set, all slow SELECTs on this table take the place of Form
-	Idle  bool   // connections that are idle and have no transaction take the place of Form
+	Idle  bool   // connections that are idle and have changed nothing take the place of Form
 	Host  string // the client host of the idle connections; Look finds the one that leaks
 	// IdleFor and IdleForAll are those of the finding's model.Blame.
 	IdleFor, IdleForAll time.Duration
 
+	// Holders takes only the copies of Form that lock many rows, and rolls their transactions back.
+	Holders bool
 	// Broad also takes what is spared at first: the copies inside a transaction, or the idle connections of all hosts.
 	Broad bool
 
@@ -66,7 +68,7 @@ func (s *Selector) Same(other *Selector) bool { return s.expression() == other.e
 // Includes reports whether the selector covers what a hint means.
 func (s *Selector) Includes(hint *Selector) bool {
 	switch {
-	case s.Idle != hint.Idle, s.User != cmp.Or(hint.User, s.User):
+	case s.Idle != hint.Idle, s.Holders != hint.Holders, s.User != cmp.Or(hint.User, s.User):
 		return false
 	case s.Idle:
 		return s.Broad || hint.Host == "" || hint.Host == s.Host

@@ -38,6 +38,8 @@ type Survey struct {
 	Call overload.Sign
 	// Writes is true if a copy is no SELECT, or most are inside a CALL. The statement may then commit by itself.
 	Writes bool
+	// HasChanges is true if most copies are in transactions that have changed rows, which no kill touches.
+	HasChanges bool
 	// MostAutocommit is true if most copies are SELECTs outside a transaction.
 	MostAutocommit bool
 	// Clients has the host and port of each copy, as the server shows them.
@@ -53,11 +55,11 @@ type Survey struct {
 	unread     []error
 	originsErr error
 
-	victims  int // the threads that can be killed
-	spared   [reasons]int
-	price    price
-	foreign  bool     // a victim has another account than ours
-	sessions []uint64 // of the victims at a ProxySQL
+	victims   int // the threads that can be killed
+	spared    [reasons]int
+	usualRows int64    // that the median copy has changed
+	foreign   bool     // a victim has another account than ours
+	sessions  []uint64 // of the victims at a ProxySQL
 
 	observer
 }
@@ -227,7 +229,6 @@ func (v *Survey) describe(copies []*thread) {
 		shapes[cmp.Or(t.form, sqltext.Normalise(t.Query))]++
 		v.Clients = append(v.Clients, t.Host)
 		v.Writes = v.Writes || !t.reads()
-		v.price.unknown = v.price.unknown || !t.written.Known
 	}
 	if 2*calls < len(copies) {
 		v.Call = overload.NoSign
@@ -241,7 +242,8 @@ func (v *Survey) describe(copies []*thread) {
 		return cmp.Or(cmp.Compare(a.written.V, b.written.V), cmp.Compare(a.Time, b.Time))
 	})
 	median := copies[(len(copies)-1)/2]
-	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < overload.Young, median.written.V
+	v.Shapes, v.Recurs, v.usualRows = commonestFirst(shapes), median.Time < overload.Young, median.written.V
+	v.HasChanges = v.usualRows > 0
 	if median.form != "" {
 		v.Example = median.Bare()
 		query := scrub.Statement(median.LongQuery, textLimit(median.Node))
@@ -295,6 +297,5 @@ func (v *Survey) countCopy(r *reading, t *thread) {
 	if t.origin.Session != 0 && t.origin.Balancer == v.Origin.Balancer {
 		v.sessions = append(v.sessions, t.origin.Session)
 	}
-	v.price.rows += t.written.V
 	v.foreign = v.foreign || t.User != t.Node.Sample.Server.User
 }

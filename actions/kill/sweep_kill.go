@@ -25,7 +25,6 @@ type attempt struct {
 	row    model.Process // as it was read before the last KILL
 	at     time.Time     // just before that KILL
 	sent   []string
-	closes bool  // the last was a KILL CONNECTION
 	hits   int   // KILLs that the server has accepted
 	misses int   // KILLs that came too late
 	err    error // why the server has refused the last one, or why its answer is missing
@@ -198,7 +197,7 @@ func (w *sweeper) noteKill(t *thread, sql string, at time.Time, result error, ou
 			out.killed++
 		}
 	}
-	a.closes, w.attempts[t.ID] = t.ending != byQuery, a
+	w.attempts[t.ID] = a
 }
 
 func statement(t *thread) string {

@@ -145,14 +145,14 @@ func TestNoRealClientCommitsTheHalfThatAKillHasLeft(t *testing.T) {
 	for name, one := range map[string]struct {
 		before []string
 		slow   string
-		keeps  bool // its connection
+		isHit  bool
 	}{
 		"a SELECT after a write": {before: []string{"BEGIN", first}, slow: read + " a"},
 		"a write after a write":  {before: []string{"BEGIN", first}, slow: "INSERT INTO app.log (v) " + read + " b"},
-		"only a SELECT so far":   {before: []string{"BEGIN"}, slow: read + " c"},
-		"without autocommit":     {before: []string{"SET autocommit = 0"}, slow: read + " d"},
-		"no table so far":        {before: []string{"BEGIN"}, slow: "SELECT SLEEP(20) e"},
-		"in autocommit":          {before: []string{"SET autocommit = 1"}, slow: read + " f", keeps: true},
+		"only a SELECT so far":   {before: []string{"BEGIN"}, slow: read + " c", isHit: true},
+		"without autocommit":     {before: []string{"SET autocommit = 0"}, slow: read + " d", isHit: true},
+		"no table so far":        {before: []string{"BEGIN"}, slow: "SELECT SLEEP(20) e", isHit: true},
+		"in autocommit":          {before: []string{"SET autocommit = 1"}, slow: read + " f", isHit: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var errs, kept atomic.Int64
@@ -178,9 +178,9 @@ func TestNoRealClientCommitsTheHalfThatAKillHasLeft(t *testing.T) {
 			p := Look(t.Context(), console.Runner, hint).Plan(console.Latest(), actions.Session{}, Order{Lasts: 3 * time.Second})
 			result, _ := console.RunPlan(p)
 			rows := actiontest.Scalar(t, c.Node(1), "SELECT COUNT(*) FROM app.log")
-			if rows != "0" || errs.Load() == 0 || (kept.Load() > 0) != one.keeps {
-				t.Errorf("%s rows, and %d of %d clients have kept their connection; want no row, and kept: %v. %s",
-					rows, kept.Load(), errs.Load(), one.keeps, result.Text)
+			if rows != "0" || (errs.Load() > 0) != one.isHit || (kept.Load() > 0) != one.isHit {
+				t.Errorf("%s rows, and %d of %d clients have kept their connection; want no row, and a hit: %v. %s",
+					rows, kept.Load(), errs.Load(), one.isHit, result.Text)
 			}
 		})
 	}

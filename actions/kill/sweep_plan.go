@@ -19,6 +19,9 @@ const codeOrderedKills = "kill-in-total-order"
 // CodeInCall refuses any kill inside a CALL that a person has not chosen for that thread.
 const CodeInCall = "inside-procedure"
 
+// CodeHasChanges refuses to kill all copies of a statement whose transactions have changed rows.
+const CodeHasChanges = "has-changed-rows"
+
 func init() {
 	actions.Register(
 		&actions.Action{
@@ -67,6 +70,8 @@ func (v *Survey) title() string {
 		return "Close the idle connections of " + mark.User(v.User) + " from " + mark.Host(v.Host)
 	case v.Idle:
 		return "Close the idle connections of " + mark.User(v.User)
+	case v.Holders:
+		return "Fail each run of this job of " + mark.User(v.User)
 	case v.Table != "":
 		return "Kill the slow SELECTs of " + mark.User(v.User) + " from " + mark.Label(v.Table)
 	}
@@ -74,7 +79,9 @@ func (v *Survey) title() string {
 }
 
 // MayBroaden reports whether Selector.Broad makes a difference.
-func (v *Survey) MayBroaden() bool { return v.Idle || v.MostAutocommit || v.mostInTransactions }
+func (v *Survey) MayBroaden() bool { return v.Idle || (v.sparesEither() && !v.Holders) }
+
+func (v *Survey) sparesEither() bool { return v.MostAutocommit || v.mostInTransactions }
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {
@@ -87,12 +94,16 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order *Kills) {
 	}
 	switch {
 	case v.Idle && v.victims == 0 && v.spared[inUse] == 0 && v.spared[mayHold] > 0:
-		const text = "the idle connections may have a transaction or a lock. Kill them in the Queries pane, " +
+		const text = "the idle connections may have changes or a lock. Kill them in the Queries pane, " +
 			"which shows what that rolls back"
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, text))
 	case v.Call != overload.NoSign && v.victims == 0:
 		const text = "it may run inside a stored procedure (%s), which a kill would end halfway. Find its index"
 		p.Reject(actions.NewRefusal(CodeInCall, fmt.Sprintf(text, v.Call)))
+	case v.HasChanges && v.victims == 0 && !v.Holders:
+		const text = "its transactions have changed rows, and a kill of all copies could leave half of each " +
+			"committed. Find its index, or select threads in Queries"
+		p.Reject(actions.NewRefusal(CodeHasChanges, text))
 	case order.Lasts > 0 && !v.MayRepeat(s):
 		p.Reject(actions.NewRefusal(codeOrderedKills, inOrder+". Kill once, and fix the statement or the application"))
 	case order.Lasts > 0:
@@ -185,30 +196,23 @@ func (v *Survey) whyNoVictim() string {
 }
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
-	killed := humanize.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
-	p.AddRisk(killed + ". " + EndingOn(v.NodesIn(s)))
+	if v.Holders {
+		v.addHolderEffects(p)
+		return
+	}
+	whose := "The requests that send it fail"
+	if v.Filter == nil {
+		whose = "The requests of " + mark.User(v.User) + " that send it fail"
+	}
+	p.AddRisk(whose + " with error 1317: now " + humanize.Int(int64(v.victims)) + ", on " + actions.Names(v.Busy(s)) + ".")
 	if v.sparesTransactions() {
 		p.AddEffect("A copy inside a transaction may be other work, so only + kills it.")
-	} else {
-		v.AddRollback(p)
 	}
+	p.AddEffect(SparesChanges)
 	parts, spared := v.sparedParts()
 	addSpared(p, parts, humanize.Number(spared, "more copy is", "more copies are")+" left alone")
-	if v.Writes {
-		p.AddUnknown(InDoubt)
-	}
-}
-
-// AddRollback says what the kills would roll back.
-func (v *Survey) AddRollback(p *actions.Plan) {
-	spared := " A transaction of over " + humanize.Int(v.mostRows()) + " rows is spared."
-	switch {
-	case v.price.unknown:
-		p.AddRisk("InnoDB does not list all transactions, so an unknown number of rows is rolled back.")
-	case v.price.rows == 0:
-		p.AddEffect("No uncommitted changes were found." + spared)
-	default:
-		p.AddRisk(humanize.Number(int(v.price.rows), "changed row is", "changed rows are") + " rolled back." + spared)
+	if slices.ContainsFunc(v.NodesIn(s), LacksQueryIDs) {
+		p.AddUnknown(NoQueryIDs)
 	}
 }
 

@@ -48,7 +48,7 @@ const spared, queryThread, connection = "", "KILL QUERY ID 70", "KILL CONNECTION
 
 // killOf returns what a policy sends to a thread.
 func killOf(p policy, t thread) string {
-	read := &reading{sinceTransactions: 7 * time.Second}
+	read := &reading{}
 	if !p.covers(read, &t) {
 		return spared
 	}
@@ -63,8 +63,8 @@ func pickOf(t thread, guarded, closes bool) *picked {
 	return &picked{Picks: Picks{Closes: closes}, open: map[uint64]*Pick{t.ID: pick}}
 }
 
-func TestOnlyAPersonsPickGivesAnErrorToAStatementThatMayHaveATransaction(t *testing.T) {
-	proved := with(runs("id = 1"), func(t *thread) { t.inTransaction, t.autocommit = model.Off, true })
+func TestOnlyAPersonsPickTouchesATransactionThatHasChangedARow(t *testing.T) {
+	proved := with(runs("id = 1"), func(t *thread) { t.inTransaction = model.Off })
 	change := func(f func(*thread)) thread { return with(proved, f) }
 	everything, _ := threadfilter.Parse("user=web")
 	for name, c := range map[string]struct {
@@ -72,15 +72,18 @@ func TestOnlyAPersonsPickGivesAnErrorToAStatementThatMayHaveATransaction(t *test
 		want   string
 	}{
 		"a SELECT in autocommit":     {proved, queryThread},
-		"InnoDB does not list it":    {change(func(t *thread) { t.autocommit = false }), connection},
-		"it has only read":           {change(func(t *thread) { t.examined = examined{written: model.N(0)} }), connection},
-		"it has written":             {change(func(t *thread) { t.examined = examined{written: model.N(1)} }), connection},
-		"a write":                    {listed("Query", "UPDATE orders SET v = 1"), connection},
-		"the server has no query ID": {change(func(t *thread) { t.QueryID = model.Num{} }), connection},
-		"in a stored function":       {change(func(t *thread) { t.restless = true }), connection},
+		"it has only read":           {change(func(t *thread) { t.examined = examined{written: model.N(0)} }), queryThread},
+		"it has written":             {change(func(t *thread) { t.examined = examined{written: model.N(1)} }), spared},
+		"InnoDB's list is cut":       {change(func(t *thread) { t.examined = examined{} }), spared},
+		"a write that waits":         {listed("Query", "UPDATE orders SET v = 1"), queryThread},
+		"the server has no query ID": {change(func(t *thread) { t.QueryID = model.Num{} }), "KILL QUERY 7"},
+		"in a stored function":       {change(func(t *thread) { t.restless = true }), "KILL QUERY 7"},
 		"in a CALL":                  {change(func(t *thread) { t.call = overload.SignBody }), spared},
 		"in its commit":              {change(func(t *thread) { t.State = "Commit" }), spared},
 	} {
+		if got := killOf(pickOf(c.thread, true, true), c.thread); (got == spared) != (c.want == spared) {
+			t.Errorf("%s: a rule that closes connections sends %q", name, got)
+		}
 		copies := surveyed(Selector{Form: c.thread.form, Broad: true}, c.thread)
 		for step, p := range map[string]policy{
 			"one kill":       &once{Survey: copies},
@@ -113,14 +116,14 @@ func TestAListOfTransactionsIsAsOldAsTheLastPauseOfItsReadings(t *testing.T) {
 }
 
 func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
-	chosen, sleeper := with(runs("email = 'a'"), func(t *thread) { t.autocommit = true }), listed("Sleep", "")
+	chosen, sleeper := runs("email = 'a'"), listed("Sleep", "")
 	sleeper.Time = time.Minute
 	of := func(hint Selector, all ...thread) repeated { return repeated{Survey: surveyed(hint, all...)} }
 	kill := of(Selector{Form: chosen.form}, chosen)
 	limit := surplus{kill, 1}
 	idle, table := of(Selector{User: "web", Idle: true}, sleeper), of(Selector{Table: "orders"}, chosen)
 	autocommit := with(chosen, func(t *thread) { t.inTransaction = model.Off })
-	begun := with(chosen, func(t *thread) { t.inTransaction, t.autocommit = model.On, false })
+	begun := with(chosen, func(t *thread) { t.inTransaction = model.On })
 	narrow := of(Selector{Form: chosen.form}, autocommit, autocommit, begun)
 	broad := of(Selector{Form: chosen.form, Broad: true}, autocommit, autocommit, begun)
 	mostlyBegun := of(Selector{Form: chosen.form}, autocommit, begun, begun)
@@ -128,13 +131,18 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 	split := []thread{sleeper, sleeper, sleeper, other, other}
 	leak := of(Selector{User: "web", Idle: true}, split...)
 	allHosts := of(Selector{User: "web", Idle: true, Broad: true}, split...)
+	jammed := &model.Node{Sample: &model.Sample{Status: model.Status{RowLockWaits: model.N(3)}}}
+	holds := func(locked, written int64) thread {
+		return with(begun, func(t *thread) { t.Node, t.locked, t.written = jammed, locked, model.N(written) })
+	}
+	job := of(Selector{Form: chosen.form, Holders: true}, holds(20, 20))
 	wrote := func(rows model.Num) thread { return with(begun, func(t *thread) { t.written = rows }) }
 	for name, c := range map[string]struct {
 		policy policy
 		thread thread
 		want   string
 	}{
-		"other values":                      {kill, runs("email = 'b'"), connection},
+		"other values":                      {kill, runs("email = 'b'"), queryThread},
 		"another end":                       {kill, runs("id = 1"), spared},
 		"an end that is unread":             {kill, runs("email = 'b'" + strings.Repeat(" ", 8000)), spared},
 		"another account":                   {kill, with(chosen, func(t *thread) { t.User = "Web" }), spared},
@@ -142,32 +150,36 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 		"in autocommit, as most":            {narrow, autocommit, queryThread},
 		"after BEGIN, unlike most":          {narrow, begun, spared},
 		"not yet known to be in autocommit": {narrow, with(chosen, func(t *thread) { t.unsorted = true }), spared},
-		"after BEGIN, and asked for":        {broad, begun, connection},
-		"after BEGIN, as most":              {mostlyBegun, begun, connection},
+		"after BEGIN, and asked for":        {broad, begun, queryThread},
+		"after BEGIN, as most":              {mostlyBegun, begun, queryThread},
 		"in autocommit, unlike most":        {mostlyBegun, autocommit, spared},
 		"the host with 60 %":                {leak, sleeper, connection},
 		"the host with 40 %":                {leak, other, spared},
 		"the host with 40 %, asked for":     {allHosts, other, connection},
 		"it has written much":               {kill, wrote(model.N(30_000)), spared},
 		"it may have written":               {kill, wrote(model.Num{}), spared},
-		"another shape":                     {table, runs("name LIKE 'a'"), connection},
+		"another shape":                     {table, runs("name LIKE 'a'"), queryThread},
 		"a quick lookup": {
 			table, with(runs("id = 1"), func(t *thread) { t.Time = time.Millisecond }), spared,
 		},
-		"a locking read":        {table, runs("id = 1 FOR UPDATE"), spared},
-		"a write to the table":  {table, listed("Query", "UPDATE orders SET v = 1"), spared},
-		"another table":         {table, listed("Query", "SELECT 'orders' FROM orders2"), spared},
-		"idle":                  {idle, sleeper, connection},
-		"idle on another host":  {idle, with(sleeper, func(t *thread) { t.Host = "web12:1" }), spared},
-		"idle in a transaction": {idle, with(sleeper, func(t *thread) { t.Trx = &model.Transaction{} }), spared},
-		"unknown transactions": {
-			idle, with(sleeper, func(t *thread) { t.Node = &model.Node{Sample: &model.Sample{}} }), "",
-		},
-		"outdated transactions": {idle, with(sleeper, func(t *thread) { t.Time = 6 * time.Second }), spared},
-		"not idle":              {idle, chosen, spared},
-		"idle above a limit":    {limit, sleeper, connection},
-		"a copy above a limit":  {limit, chosen, connection},
-		"at other work":         {limit, runs("id = 1"), spared},
+		"a locking read":           {table, runs("id = 1 FOR UPDATE"), spared},
+		"a write to the table":     {table, listed("Query", "UPDATE orders SET v = 1"), spared},
+		"another table":            {table, listed("Query", "SELECT 'orders' FROM orders2"), spared},
+		"idle":                     {idle, sleeper, connection},
+		"idle on another host":     {idle, with(sleeper, func(t *thread) { t.Host = "web12:1" }), spared},
+		"idle after a read":        {idle, with(sleeper, func(t *thread) { t.listed = true }), connection},
+		"idle after a write":       {idle, with(sleeper, func(t *thread) { t.written = model.N(1) }), spared},
+		"idle with a lock":         {idle, with(sleeper, func(t *thread) { t.locked = 1 }), spared},
+		"unknown transactions":     {idle, with(sleeper, func(t *thread) { t.written = model.Num{} }), spared},
+		"between two reads":        {limit, with(sleeper, func(t *thread) { t.listed, t.Time = true, 9*time.Second }), spared},
+		"a run of the job":         {job, holds(20, 20), connection},
+		"a checkout like it":       {job, holds(1, 1), spared},
+		"a far larger run":         {job, holds(20, 50_000), spared},
+		"a run that blocks nobody": {job, with(holds(20, 20), func(t *thread) { t.Node = server }), spared},
+		"not idle":                 {idle, chosen, spared},
+		"idle above a limit":       {limit, sleeper, connection},
+		"a copy above a limit":     {limit, chosen, connection},
+		"at other work":            {limit, runs("id = 1"), spared},
 	} {
 		if got := killOf(c.policy, c.thread); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

@@ -88,18 +88,14 @@ func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (op
 	}
 	for _, s := range steps {
 		t := subject.targets[r.Plan.Steps[s].Target]
-		kind := subject.kind
-		if t.Closed {
-			kind = Connection
-		}
-		stage, text := t.progress(kind, seen, r.Runner.Options.Clock())
+		stage, text := t.progress(subject.kind, seen, r.Runner.Options.Clock())
 		if stage != actions.Verifying {
 			r.Settle(s, stage, text)
 			continue
 		}
 		r.Publish(actions.Progress{Step: s, Stage: stage, Text: text})
 		open = append(open, s)
-		if t.needsResend(kind, seen.threads[t.key.Thread], seen.read) {
+		if t.needsResend(subject.kind, seen.threads[t.key.Thread], seen.read) {
 			resend(ctx, r, s)
 		}
 	}

@@ -73,7 +73,8 @@ func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
 			continue
 		}
 		calls[t.Node] = cmp.Or(calls[t.Node], overload.CallsOn(t.Node))
-		if calls[t.Node].Sign(t.Process) != overload.NoSign { // only a person may choose that kill
+		hasChanges := t.Trx != nil && t.Trx.Modified > 0
+		if hasChanges || calls[t.Node].Sign(t.Process) != overload.NoSign { // only a person may choose that kill
 			continue
 		}
 		if !w.Rule.terms.Certain(t) {
@@ -176,13 +177,10 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 	}
 	p.AddEffect(
 		fmt.Sprintf("The rule disarms itself after %d kills within a minute.", MaxPerMinute),
-		"The rule spares protected threads and stored procedures.",
+		"The rule spares protected threads, stored procedures, and transactions that have changed a row.",
 	)
 	p.AddRisk(Dangers(model.NodesWhere(s.Nodes, (*model.Node).Up), overload.NoSign, false)...)
 	p.AddRisk("This console kills every match without asking.")
-	if w.Rule.Kind == Query {
-		p.AddRisk(EndingOn(model.NodesWhere(s.Nodes, (*model.Node).Up)))
-	}
 	p.AddUnknownRisk("The rule may match more than the preview has shown.")
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come

@@ -16,14 +16,12 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/overload"
 )
 
 // job keeps a rule in all ProxySQLs, and removes it when the brake acts or the run ends.
 type job struct {
 	kill.Job
 	offer *Offer
-	form  Form
 
 	keepers []keeper
 	looked  time.Time
@@ -55,13 +53,8 @@ func StatusOf(p *actions.Plan) (Status, bool) {
 	return *j.status.Load(), true
 }
 
-func (o *Offer) newJob(form Form) *job {
-	j := &job{Job: kill.Job{Survey: o.Survey, Lasts: lasts, BrakesBelow: o.UsualBrake()}, offer: o, form: form}
-	// The commits of the transactions that are rolled back are meant to go. If next to none are left, those were all the
-	// work of the application.
-	if form == RollBack && o.Call == overload.NoSign {
-		j.BrakesBelow = 0.1
-	}
+func (o *Offer) newJob() *job {
+	j := &job{Job: kill.Job{Survey: o.Survey, Lasts: lasts, BrakesBelow: o.UsualBrake()}, offer: o}
 	j.status.Store(&Status{Offer: o})
 	return j
 }
@@ -69,9 +62,9 @@ func (o *Offer) newJob(form Form) *job {
 // rule returns what somebody adds at a time, to a ProxySQL whose clients usually wait so long.
 func (j *job) rule(by string, at time.Time, wait time.Duration) balancer.Rule {
 	rule := balancer.Rule{QueryRule: model.QueryRule{
-		By: by, Until: at.Add(j.Lasts).Truncate(time.Second), User: j.offer.user, Diverts: j.form == Divert,
+		By: by, Until: at.Add(j.Lasts).Truncate(time.Second), User: j.offer.user, Diverts: true,
 	}}
-	if rule.Diverts && wait > balancer.ShortWait {
+	if wait > balancer.ShortWait {
 		rule.Wait = wait
 	}
 	for _, d := range j.offer.Digests {

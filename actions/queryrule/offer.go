@@ -1,7 +1,6 @@
 // Package queryrule has ProxySQL hold back the statement of an overload, and takes that back.
 //
-// A rule has one of two forms for all its life. Both are safe for any copy of the statement: a transaction is left
-// alone, or rolled back whole. What the copies are like only decides which form helps.
+// A rule diverts the copies outside transactions to a hostgroup without servers, and leaves each transaction alone.
 package queryrule
 
 import (
@@ -20,17 +19,6 @@ import (
 	"github.com/galeratop/galeratop/model/sqltext"
 )
 
-// Form is what a rule does to the statement.
-type Form int
-
-// The forms.
-const (
-	// Divert sends the copies outside transactions to a hostgroup without servers.
-	Divert Form = iota
-	// RollBack replaces each copy by a statement that rolls back and disconnects.
-	RollBack
-)
-
 // Offer is a survey whose copies come through ProxySQL, with what a rule needs to know.
 type Offer struct {
 	*kill.Survey
@@ -41,12 +29,9 @@ type Offer struct {
 	Instances []Instance
 
 	user            string // with which the clients log in to ProxySQL
-	prepared        bool   // most clients execute it as a prepared statement
 	queued          bool   // the copies had to wait for a connection
 	hasTransactions bool   // the account has sent any
-	// setsAutocommit is true if clients of the account may begin their transactions without BEGIN.
-	setsAutocommit bool
-	looked         time.Time
+	looked          time.Time
 }
 
 // Instance is what one ProxySQL has told.
@@ -66,7 +51,7 @@ const proxyTimeout = 5 * time.Second
 // Look returns nil if the copies of a survey are known not to come through a configured ProxySQL.
 func Look(ctx context.Context, r *actions.Runner, v *kill.Survey) *Offer {
 	proxies := balancer.Proxies(r.Options.Balancers)
-	if v.Idle || len(v.Clients) == 0 {
+	if v.Idle || v.Holders || len(v.Clients) == 0 {
 		return nil
 	}
 	o := &Offer{Survey: v, Instances: make([]Instance, len(proxies))}
@@ -113,8 +98,7 @@ func (o *Offer) readDigests(ctx context.Context, proxies []balancer.Proxy, form 
 	sends := func(statement *regexp.Regexp) bool {
 		return slices.ContainsFunc(all, func(d balancer.Digest) bool { return statement.MatchString(d.Text) })
 	}
-	o.setsAutocommit = sends(setAutocommit)
-	o.hasTransactions = o.setsAutocommit || sends(beginOrCommit)
+	o.hasTransactions = sends(setAutocommit) || sends(beginOrCommit)
 }
 
 var (
@@ -148,16 +132,13 @@ func (o *Offer) sentAs(sessions []balancer.Session) (form string, proxied bool) 
 	}
 	var forms sqltext.Forms
 	var most sent
-	counts, prepared, waited := map[sent]int{}, map[sent]int{}, map[sent]int{}
+	counts, waited := map[sent]int{}, map[sent]int{}
 	for _, s := range sessions {
 		own := sent{s.User, o.formOf(s, forms.Of(s.Statement), ports[overload.Port(s.SeenAs)])}
 		if own.form == "" || s.SeenAs == "" {
 			continue
 		}
 		counts[own]++
-		if s.Prepared {
-			prepared[own]++
-		}
 		if o.hasWaited(s) {
 			waited[own]++
 		}
@@ -165,8 +146,7 @@ func (o *Offer) sentAs(sessions []balancer.Session) (form string, proxied bool) 
 			most = own
 		}
 	}
-	o.user, o.prepared = most.user, 2*prepared[most] > counts[most]
-	o.queued = 4*waited[most] > counts[most]
+	o.user, o.queued = most.user, 4*waited[most] > counts[most]
 	return most.form, 4*counts[most] >= len(o.Clients) // the lists are of different moments
 }
 

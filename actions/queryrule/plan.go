@@ -19,9 +19,9 @@ import (
 
 // Why a query rule is refused.
 const (
-	codeNoRule   = "no-query-rule"
-	codePrepared = "prepared-statement"
-	codeUnsafe   = "unsafe-query-rule"
+	codeNoRule = "no-query-rule"
+	codeInside = "inside-transactions"
+	codeUnsafe = "unsafe-query-rule"
 )
 
 // lasts is long enough to build an index.
@@ -36,43 +36,29 @@ func init() {
 	)
 }
 
-// Helpful returns the form that would relieve the nodes, or why there is none. A console that may not add the rule
-// still gets its form, for a person to add it.
-func (o *Offer) Helpful(s *model.Snapshot) (Form, *actions.Refusal) {
+// WhyUnhelpful returns nil if a rule would relieve the nodes. A console that may not add it is told so too, for a
+// person to add it.
+func (o *Offer) WhyUnhelpful() *actions.Refusal {
 	relieves := func(one Instance) bool {
 		return !one.standsBy && (one.obstacle == nil || balancer.IsDenied(one.obstacle))
 	}
-	if !slices.ContainsFunc(o.Instances, relieves) {
-		return Divert, actions.NewRefusal(codeNoRule, strings.Join(o.obstacles(), ". "))
+	// No server shows whether a write that has changed nothing is inside a transaction.
+	mayRunOutside := o.runsOutside() || (o.Writes && !o.HasChanges)
+	switch {
+	case !slices.ContainsFunc(o.Instances, relieves):
+		return actions.NewRefusal(codeNoRule, strings.Join(o.obstacles(), ". "))
+	case !mayRunOutside:
+		return actions.NewRefusal(codeInside, "it runs inside transactions, which no query rule touches")
 	}
-	noDiversion, noRollback := o.whyNot(s, Divert), o.whyNot(s, RollBack)
-	if noRollback == nil && o.setsAutocommit {
-		noRollback = actions.NewRefusal(codeUnsafe, "clients that reconnect can lose autocommit=0")
-	}
-	// No server shows whether a write is inside a transaction, so a diversion may still help.
-	mayRunOutside := o.runsOutside() || (o.Writes && noRollback != nil)
-	if mayRunOutside && noDiversion == nil {
-		return Divert, nil
-	}
-	return RollBack, noRollback
+	return o.whyUnsafe()
 }
 
-// whyNot returns why a form could leave a transaction open after an error, or would reach no copy.
-func (o *Offer) whyNot(s *model.Snapshot, form Form) *actions.Refusal {
+// whyUnsafe returns why a rule could fail a statement inside a transaction.
+func (o *Offer) whyUnsafe() *actions.Refusal {
 	for _, one := range o.Instances {
-		if err := one.CheckPersistence(o.user, form == Divert); err != nil {
+		if err := one.CheckPersistence(); err != nil {
 			return actions.NewRefusal(codeUnsafe, "a rule could split a transaction: "+mark.Message(err.Error()))
 		}
-	}
-	switch {
-	case form == Divert:
-		return nil
-	case slices.ContainsFunc(o.NodesIn(s), kill.LacksQueryIDs):
-		return actions.NewRefusal(codeUnsafe, "only MariaDB can roll back and disconnect in one statement")
-	case !o.MayRepeat(s):
-		return actions.NewRefusal(codeUnsafe, "this release of MariaDB runs each KILL in total order (MDEV-29293)")
-	case o.prepared:
-		return actions.NewRefusal(codePrepared, "its clients prepare it, and a rule can roll back only what comes as text")
 	}
 	return nil
 }
@@ -88,24 +74,20 @@ func (o *Offer) obstacles() (texts []string) {
 }
 
 // Plan returns the plan to add the rule to all ProxySQLs, and to remove it afterwards.
-func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *actions.Plan {
-	p, j := o.NewPlan(s, session), o.newJob(form)
+func (o *Offer) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
+	p, j := o.NewPlan(s, session), o.newJob()
 	names := make([]string, len(o.Instances))
 	for i, one := range o.Instances {
 		names[i] = one.Name
 	}
 	p.Action, p.Subject, p.Word = model.RefuseStatement, j, p.Cluster
-	p.Title = "Roll back each transaction of " + mark.User(o.user) + " that sends this, in " + humanize.Some(names)
+	p.Title = "Divert this statement of " + mark.User(o.user) + " in " + humanize.Some(names)
 	statements := "INSERT INTO mysql_query_rules for " + humanize.Count(len(o.Digests), "digest") +
-		"; LOAD MYSQL QUERY RULES TO RUNTIME"
-	if form == Divert {
-		p.Title = "Divert this statement of " + mark.User(o.user) + " in " + humanize.Some(names)
-		statements += "; lower mysql-connect_timeout_server_max; LOAD MYSQL VARIABLES TO RUNTIME"
-	}
+		"; LOAD MYSQL QUERY RULES TO RUNTIME; lower mysql-connect_timeout_server_max; LOAD MYSQL VARIABLES TO RUNTIME"
 	p.Steps = []actions.Step{{Node: cmp.Or(o.Nodes...), Name: humanize.Some(names), Text: statements}}
-	o.addEffects(s, p, form)
+	o.addEffects(s, p)
 	p.Undo = "All is taken back when this step ends. If it is left, any console reports it, and can take it back."
-	p.Reject(o.whyNot(s, form))
+	p.Reject(o.whyUnsafe())
 	relieves := slices.ContainsFunc(o.Instances, func(one Instance) bool { return !one.standsBy && one.obstacle == nil })
 	if relieves && !session.ReadOnly {
 		p.AddEffect(j.Duration())
@@ -122,19 +104,11 @@ func (o *Offer) Plan(s *model.Snapshot, session actions.Session, form Form) *act
 	return p
 }
 
-func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
-	if form == Divert {
-		const text = "Each copy outside a transaction fails within %[1]s, with error 9001 or 9006. Any other client " +
-			"also waits only %[1]s for a connection."
-		p.AddRisk(fmt.Sprintf(text, balancer.ShortWait))
-		p.AddEffect("A transaction that has begun is left alone.")
-	} else {
-		p.AddRisk("Each client that sends the statement loses its connection, and its whole transaction is rolled back.")
-		if o.setsAutocommit {
-			p.AddRisk("A driver that reconnects silently can lose autocommit=0, and then commits half of each request.")
-		}
-		p.AddEffect("A copy that is prepared, or has a ? in its text, runs on.")
-	}
+func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan) {
+	const text = "The requests of %[2]s that send it outside a transaction fail within %[1]s, with error 9001 or 9006. " +
+		"Any other client also waits only %[1]s for a connection."
+	p.AddRisk(fmt.Sprintf(text, balancer.ShortWait, mark.User(o.user)))
+	p.AddEffect("A transaction that has begun is left alone.")
 	if slices.ContainsFunc(o.Digests, func(d balancer.Digest) bool { return d.Cut }) {
 		p.AddRisk("ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
 	}
@@ -148,11 +122,11 @@ func (o *Offer) addEffects(s *model.Snapshot, p *actions.Plan, form Form) {
 }
 
 // ByHand returns the statements for the admin ports, if nothing is in the way of a plan but our own privileges.
-func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
+func ByHand(p *actions.Plan) (lines []string) {
 	j, is := p.Subject.(*job)
 	code := p.RefusalCode()
 	mayNot := code == actions.CodeReadOnly || code == codeNoRule
-	if !is || !mayNot || j.offer.whyNot(s, j.form) != nil {
+	if !is || !mayNot || j.offer.whyUnsafe() != nil {
 		return nil
 	}
 	var names lists.Groups[time.Duration, string] // the statements differ by the site's own wait

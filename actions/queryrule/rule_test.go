@@ -1,6 +1,7 @@
 package queryrule
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -81,47 +82,28 @@ func TestProxySQLShowsWhatTheClientsOfTheCopiesSend(t *testing.T) {
 	}
 }
 
-func TestAFormIsChosenOnlyWhereItLeavesNoTransactionOpen(t *testing.T) {
-	pxc, orderedKills := on(model.FlavourPXC, 80033), on(model.FlavourMariaDB, 101104)
+func TestARuleIsProposedOnlyWhereItHelpsAndSplitsNoTransaction(t *testing.T) {
 	for name, c := range map[string]struct {
-		on                        *model.Snapshot
-		outside, prepared, writes bool
-		notPersistent             []string
-		want                      Form
-		code                      string
+		outside, writes, changes bool
+		notPersistent            []string
+		code                     string
 	}{
-		"outside transactions":       {on: mariaDB, outside: true, want: Divert},
-		"outside, and prepared":      {on: pxc, outside: true, prepared: true, want: Divert},
-		"inside transactions":        {on: mariaDB, want: RollBack},
-		"inside, on MySQL":           {on: pxc, code: codeUnsafe},
-		"inside, with ordered KILLs": {on: orderedKills, code: codeUnsafe},
-		"inside, and prepared":       {on: mariaDB, prepared: true, code: codePrepared},
-		"a write":                    {on: mariaDB, writes: true, want: RollBack},
-		"a write on MySQL":           {on: pxc, writes: true, want: Divert},
-		"its transactions can move":  {on: mariaDB, outside: true, notPersistent: []string{"web"}, code: codeUnsafe},
-		"those of others can move":   {on: mariaDB, outside: true, notPersistent: []string{"batch"}, want: RollBack},
+		"outside transactions":      {outside: true},
+		"inside transactions":       {code: codeInside},
+		"a write":                   {writes: true},
+		"a write after another":     {writes: true, changes: true, code: codeInside},
+		"its transactions can move": {outside: true, notPersistent: []string{"web"}, code: codeUnsafe},
+		"those of others can move":  {outside: true, notPersistent: []string{"batch"}, code: codeUnsafe},
 	} {
 		o := offerOf(search)
-		o.hasTransactions, o.prepared, o.Writes = !c.outside, c.prepared, c.writes
+		o.hasTransactions, o.Writes, o.HasChanges = !c.outside, c.writes, c.changes
 		o.Instances[0].NotPersistent = c.notPersistent
-		form, why := o.Helpful(c.on)
-		if (why == nil) != (c.code == "") || (why == nil && form != c.want) {
-			t.Errorf("%s: got form %d and %+v, want %d and %q", name, form, why, c.want, c.code)
+		if why := cmp.Or(o.WhyUnhelpful(), &actions.Refusal{}); why.Code != c.code {
+			t.Errorf("%s: got %+v, want %q", name, why, c.code)
 		}
-		if p := o.Plan(c.on, actions.Session{}, form); p.RefusalCode() != c.code {
-			t.Errorf("%s: the plan is refused with %q, want %q", name, p.RefusalCode(), c.code)
+		if p := o.Plan(mariaDB, actions.Session{ReadOnly: true}); (ByHand(p) == nil) != (c.code == codeUnsafe) {
+			t.Errorf("%s: want the statements printed only if they are safe, got %q", name, ByHand(p))
 		}
-		if p := o.Plan(c.on, actions.Session{ReadOnly: true}, form); (ByHand(c.on, p) != nil) != (c.code == "") {
-			t.Errorf("%s: want the statements printed only if they are safe, got %q", name, ByHand(c.on, p))
-		}
-	}
-}
-
-func TestNoRollbackIsProposedForAnAccountThatSetsAutocommit(t *testing.T) {
-	o := offerOf(search)
-	o.hasTransactions, o.setsAutocommit = true, true
-	if _, why := o.Helpful(mariaDB); why == nil || why.Code != codeUnsafe {
-		t.Errorf("got %+v, want a refusal: a driver that reconnects would go on in autocommit", why)
 	}
 }
 
@@ -148,18 +130,16 @@ func TestARuleThatWeMayNotAddIsPrintedWithItsUndoing(t *testing.T) {
 			{Name: "lb1", RuleFacts: facts, obstacle: c.lb1},
 			{Name: "lb2", RuleFacts: facts, obstacle: c.lb2, standsBy: c.standsBy},
 		}
-		for _, form := range []Form{Divert, RollBack} {
-			p := o.Plan(mariaDB, c.session, form)
-			lines := ByHand(mariaDB, p)
-			undoes := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "-- DELETE") })
-			for _, line := range lines {
-				if len(line) > 78 || strings.Count(line, "'")%2 != 0 {
-					t.Errorf("%s: a terminal would break a value in %q", name, line)
-				}
+		p := o.Plan(mariaDB, c.session)
+		lines := ByHand(p)
+		undoes := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "-- DELETE") })
+		for _, line := range lines {
+			if len(line) > 78 || strings.Count(line, "'")%2 != 0 {
+				t.Errorf("%s: a terminal would break a value in %q", name, line)
 			}
-			if p.RefusalCode() != c.code || undoes != c.printed {
-				t.Errorf("%s: refused with %q and printed: %v; want %q and %v", name, p.RefusalCode(), undoes, c.code, c.printed)
-			}
+		}
+		if p.RefusalCode() != c.code || undoes != c.printed {
+			t.Errorf("%s: refused with %q and printed: %v; want %q and %v", name, p.RefusalCode(), undoes, c.code, c.printed)
 		}
 	}
 }
@@ -194,7 +174,7 @@ func (p *fakeProxy) Hits(context.Context, model.QueryRule) (model.Num, error) {
 
 func TestARuleIsKeptInEveryProxySQLThatCanHaveIt(t *testing.T) {
 	lb1, lb2 := &fakeProxy{name: "lb1"}, &fakeProxy{name: "lb2", down: context.DeadlineExceeded}
-	j := offerOf(search).newJob(Divert)
+	j := offerOf(search).newJob()
 	j.keepers = []keeper{{proxy: lb1}, {proxy: lb2}}
 	for _, c := range []struct {
 		when                   string

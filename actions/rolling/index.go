@@ -69,8 +69,8 @@ func (t *progress) isUnlogged() bool {
 		return false
 	}
 	for _, r := range slices.Backward(t.runs) {
-		if r.Action == alter.IndexAtOnce && r.Stage == actions.Done.String() {
-			return false
+		if r.Action == alter.IndexAtOnce && r.Stage != actions.Stopped.String() {
+			return r.Stage != actions.Done.String() // it may have built on each node by itself
 		}
 		if r.Action == alter.Index {
 			return true

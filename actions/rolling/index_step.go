@@ -103,13 +103,13 @@ func fixedWriters(s *model.Snapshot, o *Order, all alter.Copies) (names []string
 func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	const longest = 90 * time.Second // the upper end of the forecast, which is three times the likely one
 	f := v.atOnce
-	if f == nil || f.Called || f.Plan(s, v.Session).Refusal() != "" {
+	if f == nil || f.Aborts() || f.Plan(s, v.Session).Refusal() != "" {
 		return false
 	}
 	if !f.Hides() && !f.Change.Drop {
 		return false
 	}
-	if f.Copies.Small() {
+	if f.Copies.Small() || f.Locally() {
 		return true
 	}
 	return f.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil
@@ -121,6 +121,9 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	if o.Index.AtOnce && f != nil {
 		plan := f.Plan(s, a.Session)
 		out.Title, out.Turns, out.Lost = plan.Title+": all writes wait for "+f.Stall.String(), nil, plan.Risks()
+		if f.Locally() {
+			out.Title = plan.Title
+		}
 		harmless := plan.HarmlessEffects()
 		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)
 		out.Means = "Node by node, " + priceByNode(writers, f)
@@ -152,6 +155,8 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 			out.Lost = append(out.Lost, cutsCalls)
 		} else if f.Called {
 			out.Lost = append(out.Lost, alter.AbortsCalls)
+		} else if f.Aborts() {
+			out.Lost = append(out.Lost, alter.AbortsTransactions)
 		}
 		out.Means = humanize.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
 		out.Question.Text, out.Question.Answers = "start", append(out.Question.Answers, wordAtOnce)

@@ -37,20 +37,19 @@ const (
 	KeepKillingLong
 	Throttle
 	Divert
-	RollBack
 	Index
 )
 
 var labels = map[Step]string{
 	KillOnce: "kill once", KeepKilling: "for 5 minutes", KeepKillingLong: "for 30 minutes", Throttle: "all but one",
-	Divert: "divert", RollBack: "roll back",
+	Divert: "divert",
 }
 
 // Label names the step among its choices.
 func (s Step) Label() string { return labels[s] }
 
 // IsRule reports whether the step is a query rule.
-func (s Step) IsRule() bool { return s == Divert || s == RollBack }
+func (s Step) IsRule() bool { return s == Divert }
 
 var orders = map[Step]kill.Order{
 	KeepKilling: {Lasts: 5 * time.Minute}, KeepKillingLong: {Lasts: 30 * time.Minute},
@@ -64,10 +63,10 @@ func (v *Survey) HasDigests() bool { return v.Proxy != nil && len(v.Proxy.Digest
 // pool, or has its statement sent again.
 func (v *Survey) Steps() []Step {
 	switch {
-	case v.Idle:
+	case v.Idle, v.Holders:
 		return []Step{KillOnce, KeepKilling, KeepKillingLong}
 	case v.HasDigests():
-		return []Step{Divert, RollBack, KillOnce}
+		return []Step{Divert, KillOnce}
 	case v.Proxy != nil:
 		return []Step{KillOnce}
 	}
@@ -88,18 +87,20 @@ const (
 func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
 	inCall := v.Call != overload.NoSign
 	switch {
-	case v.Idle && premise == CameBack:
+	case v.Idle && premise == CameBack, v.Holders && v.MayRepeat(s):
 		return KeepKilling, nil
-	case premise == Overload && !v.Recurs && !inCall:
+	case v.Holders, premise == Overload && !v.Recurs && !inCall && !v.HasChanges:
 		return KillOnce, nil
 	case v.HasDigests():
-		return v.recommendedRule(s)
+		return v.recommendedRule()
 	case v.Proxy != nil && v.Proxy.Unread != nil:
 		why := "the digests cannot be read in " + model.Printable(v.Proxy.Unread.Error(), 200)
 		return Index, actions.NewRefusal(CodeUnread, why)
 	case inCall:
 		return Index, actions.NewRefusal(kill.CodeInCall, "it may run inside a stored procedure")
-	case v.Writes: // among many closed connections, some would be just committing
+	case v.HasChanges:
+		return Index, actions.NewRefusal(kill.CodeHasChanges, "its transactions have changed rows")
+	case v.Writes: // among many, some would be just committing
 		return Index, actions.NewRefusal(CodeWrites, "a killed write may be sent again, and done twice")
 	case premise == MustNotKill:
 		return Index, nil
@@ -115,31 +116,24 @@ const (
 	CodeWrites = "recurring-write"
 )
 
-func (v *Survey) recommendedRule(s *model.Snapshot) (Step, *actions.Refusal) {
-	switch form, why := v.Proxy.Helpful(s); {
-	case why != nil:
+func (v *Survey) recommendedRule() (Step, *actions.Refusal) {
+	if why := v.Proxy.WhyUnhelpful(); why != nil {
 		return Index, why
-	case form == queryrule.Divert:
-		return Divert, nil
 	}
-	return RollBack, nil
+	return Divert, nil
 }
 
 // Plan returns the plan of one of Steps.
 func (v *Survey) Plan(s *model.Snapshot, session actions.Session, step Step) *actions.Plan {
-	switch step {
-	case Divert:
-		return v.Proxy.Plan(s, session, queryrule.Divert)
-	case RollBack:
-		return v.Proxy.Plan(s, session, queryrule.RollBack)
-	default:
-		return v.Survey.Plan(s, session, orders[step])
+	if step == Divert {
+		return v.Proxy.Plan(s, session)
 	}
+	return v.Survey.Plan(s, session, orders[step])
 }
 
 // ByHand returns the statements for a person, if a plan is refused only because we may not send them.
-func ByHand(s *model.Snapshot, p *actions.Plan) []string {
-	return append(queryrule.ByHand(s, p), kill.ByHand(p)...)
+func ByHand(p *actions.Plan) []string {
+	return append(queryrule.ByHand(p), kill.ByHand(p)...)
 }
 
 // HelpsReadOnly reports whether the step of a finding is of use to a console that may change nothing: it leads to an

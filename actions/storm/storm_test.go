@@ -20,17 +20,19 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 	known := &queryrule.Offer{Digests: []balancer.Digest{{ID: "0x1"}}, Instances: []queryrule.Instance{{Name: "lb1"}}}
 	awaited, unread := &queryrule.Offer{}, &queryrule.Offer{Unread: balancer.ErrDigestsAbort}
 	for name, c := range map[string]struct {
-		old, idle, writes bool
-		call              overload.Sign
-		proxy             *queryrule.Offer
-		premise           Premise
-		want              Step
-		code              string
+		old, idle, writes, changes, holders bool
+		call                                overload.Sign
+		proxy                               *queryrule.Offer
+		premise                             Premise
+		want                                Step
+		code                                string
 	}{
 		"a storm":                    {want: KeepKilling},
 		"a runaway":                  {old: true, want: KillOnce},
 		"a runaway that came back":   {old: true, premise: CameBack, want: KeepKilling},
 		"a runaway write":            {old: true, writes: true, want: KillOnce},
+		"a storm in transactions":    {changes: true, want: Index, code: kill.CodeHasChanges},
+		"a job that returns":         {old: true, changes: true, holders: true, want: KeepKilling},
 		"a storm of writes":          {writes: true, want: Index, code: CodeWrites},
 		"a CALL":                     {old: true, writes: true, call: overload.SignBody, want: Index, code: kill.CodeInCall},
 		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
@@ -42,6 +44,7 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 	} {
 		load := &kill.Survey{Selector: kill.Selector{Nodes: []string{n.ID}, Idle: c.idle}}
 		load.Recurs, load.Writes, load.Call = !c.old, c.writes, c.call
+		load.HasChanges, load.Holders = c.changes, c.holders
 		v := &Survey{Survey: load}
 		if c.proxy != nil {
 			v.Proxy = new(*c.proxy)

@@ -53,7 +53,8 @@ type Digest struct {
 	Quickest time.Duration
 }
 
-// Rule diverts some digests of one account, or rolls back the transactions that send them.
+// Rule diverts some digests of one account. Earlier releases also made rules that roll back; those are only
+// read and removed.
 type Rule struct {
 	model.QueryRule
 	Digests []string
@@ -67,14 +68,13 @@ type RuleFacts struct {
 	NotPersistent []string
 }
 
-// CheckPersistence returns why a rule for an account could fail a statement inside a transaction. The short wait of a
-// diversion is that of all accounts.
-func (f RuleFacts) CheckPersistence(user string, diverts bool) error {
-	at := slices.IndexFunc(f.NotPersistent, func(other string) bool { return diverts || other == user })
-	if at < 0 {
+// CheckPersistence returns why a rule could fail a statement inside a transaction. Its short wait is that of all
+// accounts.
+func (f RuleFacts) CheckPersistence() error {
+	if len(f.NotPersistent) == 0 {
 		return nil
 	}
-	return refusal("the account " + f.NotPersistent[at] + " has transaction_persistent=0")
+	return refusal("the account " + f.NotPersistent[0] + " has transaction_persistent=0")
 }
 
 // ShortWait is how long any client waits for a connection during a diversion. With the default of 10 s, the diverted
@@ -86,12 +86,6 @@ const (
 	waitVariable = "mysql-connect_timeout_server_max"
 	// emptyHostgroup has no servers, so a statement that is sent there times out.
 	emptyHostgroup = 999001148
-	// rollBack ends the transaction before its client hears of an error. The closed connection keeps a client that
-	// ignores errors from sending the rest of its work in autocommit.
-	rollBack = "BEGIN NOT ATOMIC ROLLBACK; KILL CONNECTION CONNECTION_ID(); END"
-	// withoutParameters matches a whole statement that has no placeholder. A client that prepared rollBack in place of
-	// a statement with parameters would fail to bind them, and never execute it.
-	withoutParameters = `^[^?]+$`
 )
 
 var (
@@ -152,12 +146,7 @@ func (r Rule) inserts() (all []string) {
 	// nothing but come after ours.
 	insert("apply", "0")
 	for _, digest := range r.Digests {
-		if r.Diverts {
-			insert("digest, destination_hostgroup, apply", fmt.Sprintf("%s, %d, 1", quote.SQLite(digest), emptyHostgroup))
-			continue
-		}
-		values := quote.SQLite(digest) + ", " + quote.SQLite(withoutParameters) + ", " + quote.SQLite(rollBack) + ", 1"
-		insert("digest, match_pattern, replace_pattern, apply", values)
+		insert("digest, destination_hostgroup, apply", fmt.Sprintf("%s, %d, 1", quote.SQLite(digest), emptyHostgroup))
 	}
 	return append(all, queryRules.load)
 }
@@ -258,7 +247,7 @@ func (p *proxySQL) checkRules(ctx context.Context) (RuleFacts, error) {
 func (p *proxySQL) AddRule(ctx context.Context, rule Rule) error {
 	return p.edit(ctx, func(ctx context.Context) error {
 		// A short wait that no rule explains may have come from a peer of a ProxySQL Cluster, ahead of its rule.
-		if usual := p.setup.usualWait(); rule.Diverts && usual > ShortWait {
+		if usual := p.setup.usualWait(); usual > ShortWait {
 			rule.Wait = usual
 		}
 		if !slices.ContainsFunc(p.setup.rules, rule.Same) {
@@ -278,7 +267,7 @@ func (p *proxySQL) insertRule(ctx context.Context, rule Rule) error {
 		return err
 	}
 	facts, err := p.checkRules(ctx)
-	if err := cmp.Or(err, facts.CheckPersistence(rule.User, rule.Diverts)); err != nil {
+	if err := cmp.Or(err, facts.CheckPersistence()); err != nil {
 		return err
 	}
 	err = p.execAll(ctx, rule.inserts()...)

@@ -22,7 +22,6 @@ type Session struct {
 	// SeenAs is the host and port that the server sees. It is empty while the client waits.
 	SeenAs    string
 	Statement string // its start; empty unless one runs
-	Prepared  bool   // it executes a prepared statement
 	// Time is that since its last packet, with any wait for a connection.
 	Time time.Duration
 
@@ -70,7 +69,7 @@ func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Sess
 	err = p.each(ctx, fmt.Sprintf(sql, textLength), 10, func(r db.Row) {
 		s := Session{
 			ID: uint64(r.Num(0).V), User: r.Word(1, maxName), Host: r.Word(2, maxName), hostgroup: r.Num(3).V,
-			idle: r.Raw(6) == "Sleep", Prepared: r.Raw(6) == "Execute", Time: r.Duration(7, time.Millisecond),
+			idle: r.Raw(6) == "Sleep", Time: r.Duration(7, time.Millisecond),
 		}
 		if r.Raw(4) != "" {
 			s.SeenAs = proxyAddress(r, 4)

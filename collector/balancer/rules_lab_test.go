@@ -15,7 +15,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/db"
-	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
@@ -61,7 +60,7 @@ func (s *ruleSite) send(statement string, arguments ...any) error {
 	return err
 }
 
-func (s *ruleSite) ruleFor(text string, diverts bool) balancer.Rule {
+func (s *ruleSite) ruleFor(text string) balancer.Rule {
 	cluster.Must(s.t, s.send(text, 1))
 	digests, err := s.client.Digests(s.t.Context(), "shop")
 	at := slices.IndexFunc(digests, func(d balancer.Digest) bool { return d.Text == text })
@@ -69,7 +68,7 @@ func (s *ruleSite) ruleFor(text string, diverts bool) balancer.Rule {
 		s.t.Fatalf("%q has no digest among %v: %v", text, digests, err)
 	}
 	own := model.QueryRule{
-		By: "o'dba@ops1", User: "shop", Until: time.Now().Truncate(time.Second), Diverts: diverts, Text: text,
+		By: "o'dba@ops1", User: "shop", Until: time.Now().Truncate(time.Second), Diverts: true, Text: text,
 	}
 	return balancer.Rule{QueryRule: own, Digests: []string{digests[at].ID}}
 }
@@ -107,7 +106,7 @@ func TestQueryRulesOnARealProxySQL(t *testing.T) {
 	n := cluster.Start(t, 1).Node(1)
 	cluster.Must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.t (id SERIAL, v INT)"))
 	for name, run := range map[string]func(*testing.T, *cluster.Node){
-		"a rollback leaves no half":                rollsBack,
+		"an earlier release's rollback is removed": removesRollback,
 		"a diversion lets transactions through":    diverts,
 		"the last diversion restores the wait":     restoresWait,
 		"fast routing goes on":                     keepsFastRouting,
@@ -123,38 +122,13 @@ func TestQueryRulesOnARealProxySQL(t *testing.T) {
 	}
 }
 
-func rollsBack(t *testing.T, n *cluster.Node) {
+func removesRollback(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	rule, before := s.ruleFor(search, false), s.state()
-	s.Admin(t, rule.Statements()...) // as a person would
-	cluster.Must(t, s.client.AddRule(t.Context(), rule))
-	const first, second = "INSERT INTO t (v) VALUES (77)", "INSERT INTO t (v) VALUES (78)"
-	for _, begin := range [][]string{
-		{"BEGIN"}, {"SET autocommit = 0"}, {"SET @tenant = 7", "BEGIN"}, {"SET sql_mode = 'ORACLE'", "START TRANSACTION"},
-	} {
-		for _, text := range []string{asText, "/* web */ SELECT v\nFROM t WHERE v = 2;"} {
-			conn := s.session(append(begin, first)...)
-			if _, err := conn.ExecContext(t.Context(), text); err == nil {
-				t.Errorf("after %q, %q has run", begin, text)
-			}
-			for _, rest := range []string{second, "COMMIT", "BEGIN"} { // it ignores the error
-				_, _ = conn.ExecContext(t.Context(), rest)
-			}
-		}
-	}
-	if _, err := s.session().ExecContext(t.Context(), asText); err == nil {
-		t.Error("a driver that reconnects and repeats the statement gets no error, and would go on in autocommit")
-	}
-	if halves := actiontest.Scalar(t, n, "SELECT COUNT(*) FROM shop.t WHERE v IN (77, 78)"); halves != "0" {
-		t.Errorf("%s rows of transactions that were rolled back are there", halves)
-	}
-	if _, err := s.session("BEGIN").ExecContext(t.Context(), search, 2); err != nil {
-		t.Errorf("want a statement with parameters left alone, got %v", err)
-	}
-	digests, err := s.client.Digests(t.Context(), "shop")
-	if !slices.ContainsFunc(digests, func(d balancer.Digest) bool { return d.Text == "SET autocommit = ?" }) {
-		t.Errorf("want the digests to show an account that sets autocommit, got %v, %v", digests, err)
-	}
+	rule, before := s.ruleFor(search), s.state()
+	comment := "galeratop rule by o''dba@ops1 until " + rule.Until.UTC().Format(time.RFC3339) + ": " + search
+	s.Admin(t, "INSERT INTO mysql_query_rules (rule_id, active, username, comment, digest, match_pattern, "+
+		"replace_pattern, apply) VALUES (-1002, 1, 'shop', '"+comment+"', '"+rule.Digests[0]+"', '^[^?]+$', "+
+		"'BEGIN NOT ATOMIC ROLLBACK; KILL CONNECTION CONNECTION_ID(); END', 1)", "LOAD MYSQL QUERY RULES TO RUNTIME")
 	found := mustRead(t, clientOf(t, s.Settings())).Found.Rules
 	if len(found) != 1 || !found[0].Same(rule.QueryRule) || found[0].Text != search {
 		t.Errorf("a colleague finds %v, want %v with its statement", found, rule.QueryRule)
@@ -171,7 +145,7 @@ func rollsBack(t *testing.T, n *cluster.Node) {
 func diverts(t *testing.T, n *cluster.Node) {
 	const errLocked, unparsed = 9006, "SET @tenant = (SELECT 7)"
 	s := startRuleSite(t, n)
-	rule := s.ruleFor(search, true)
+	rule := s.ruleFor(search)
 	prepared, err := s.app.PrepareContext(t.Context(), search)
 	cluster.Must(t, err)
 	defer func() { _ = prepared.Close() }()
@@ -201,7 +175,7 @@ func diverts(t *testing.T, n *cluster.Node) {
 func restoresWait(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
 	s.Admin(t, "SET mysql-connect_timeout_server_max = 7000", "LOAD MYSQL VARIABLES TO RUNTIME")
-	rule, other, before := s.ruleFor(search, true), s.ruleFor("SELECT id FROM t WHERE v = ?", true), s.state()
+	rule, other, before := s.ruleFor(search), s.ruleFor("SELECT id FROM t WHERE v = ?"), s.state()
 	other.By = "colleague@ops2"
 	late := balancer.Proxies([]balancer.Client{clientOf(t, s.Settings())})[0]
 	cluster.Must(t, s.client.AddRule(t.Context(), rule))
@@ -218,16 +192,14 @@ func restoresWait(t *testing.T, n *cluster.Node) {
 }
 
 func keepsFastRouting(t *testing.T, n *cluster.Node) {
-	for _, diverts := range []bool{true, false} {
-		s := startRuleSite(t, n)
-		rule := s.ruleFor(search, diverts)
-		s.Admin(t, "DELETE FROM mysql_query_rules", "LOAD MYSQL QUERY RULES TO RUNTIME",
-			"INSERT INTO mysql_query_rules_fast_routing VALUES ('shop', 'shop', 0, 20, '')", "LOAD MYSQL QUERY RULES TO RUNTIME")
-		cluster.Must(t, errors.Join(s.client.AddRule(t.Context(), rule), s.send("DO 7")))
-		routed := s.Rows("stats_mysql_query_digest WHERE digest_text = 'DO ?' AND hostgroup = 20")
-		if err := s.send(asText); err == nil || len(routed) != 1 {
-			t.Errorf("want the statement held back, and another one routed fast; got %v and %v", err, routed)
-		}
+	s := startRuleSite(t, n)
+	rule := s.ruleFor(search)
+	s.Admin(t, "DELETE FROM mysql_query_rules", "LOAD MYSQL QUERY RULES TO RUNTIME",
+		"INSERT INTO mysql_query_rules_fast_routing VALUES ('shop', 'shop', 0, 20, '')", "LOAD MYSQL QUERY RULES TO RUNTIME")
+	cluster.Must(t, errors.Join(s.client.AddRule(t.Context(), rule), s.send("DO 7")))
+	routed := s.Rows("stats_mysql_query_digest WHERE digest_text = 'DO ?' AND hostgroup = 20")
+	if err := s.send(asText); err == nil || len(routed) != 1 {
+		t.Errorf("want the statement held back, and another one routed fast; got %v and %v", err, routed)
 	}
 }
 
@@ -266,7 +238,7 @@ func (c cutting) Write(data []byte) (int, error) {
 
 func survivesCuts(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	rule := s.ruleFor(search, true)
+	rule := s.ruleFor(search)
 	saved := []string{"LOAD MYSQL QUERY RULES FROM DISK", "SET mysql-max_connections = 10000"}
 	s.Admin(t, saved[1], "LOAD MYSQL VARIABLES TO RUNTIME")
 	s.Admin(t, pendingEdits...)
@@ -296,17 +268,15 @@ func survivesCuts(t *testing.T, n *cluster.Node) {
 func needsPersistence(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
 	s.Admin(t, "UPDATE mysql_users SET transaction_persistent = 0", "LOAD MYSQL USERS TO RUNTIME")
-	for _, diverts := range []bool{true, false} {
-		if err := s.client.AddRule(t.Context(), s.ruleFor(search, diverts)); err == nil {
-			t.Error("want a refusal")
-		}
+	if err := s.client.AddRule(t.Context(), s.ruleFor(search)); err == nil {
+		t.Error("want a refusal")
 	}
 }
 
 func leavesEdits(t *testing.T, n *cluster.Node) {
 	for _, edit := range pendingEdits {
 		s, twin := startRuleSite(t, n), startRuleSite(t, n)
-		rule, other := s.ruleFor(search, true), s.ruleFor("SELECT id FROM t WHERE v = ?", true)
+		rule, other := s.ruleFor(search), s.ruleFor("SELECT id FROM t WHERE v = ?")
 		other.By = "colleague@ops2"
 		cluster.Must(t, s.client.AddRule(t.Context(), rule))
 		s.Admin(t, edit)
@@ -325,7 +295,7 @@ func leavesEdits(t *testing.T, n *cluster.Node) {
 
 func needsDigests(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
-	rule := s.ruleFor(search, true)
+	rule := s.ruleFor(search)
 	s.Admin(t, "SET mysql-query_digests = 'false'", "LOAD MYSQL VARIABLES TO RUNTIME")
 	if err := s.client.AddRule(t.Context(), rule); err == nil {
 		t.Error("want a refusal")
@@ -336,7 +306,7 @@ func needsDigests(t *testing.T, n *cluster.Node) {
 func reachesPeers(t *testing.T, n *cluster.Node) {
 	s, peer := startRuleSite(t, n), startRuleSite(t, n)
 	proxysql.Join(s.ProxySQL, peer.ProxySQL)
-	rule := s.ruleFor(search, true)
+	rule := s.ruleFor(search)
 	awaitSaved := func(want int) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); len(peer.Rows("disk.mysql_query_rules WHERE rule_id < 0")) != want; {

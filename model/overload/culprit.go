@@ -39,5 +39,8 @@ func LeakingHost(unused map[string]int) string {
 	return cmp.Or(slices.SortedFunc(maps.Keys(unused), mostFirst)...)
 }
 
+// ManyRows is how many a transaction must lock to count as a job. A checkout locks one, or a few.
+const ManyRows = 10
+
 // Young is the age under which copies are taken to recur: once they are killed, new ones take their place.
 const Young = 30 * time.Second

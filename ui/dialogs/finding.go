@@ -103,8 +103,8 @@ func Remedy(s *console.Console, f *model.Finding) {
 func relieve(s *console.Console, f *model.Finding) {
 	hint := kill.Selector{
 		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Host: f.Blame.Host,
-		Idle: f.Action == model.CloseIdle, Nodes: f.Nodes, Together: true,
-		IdleFor: f.Blame.IdleFor, IdleForAll: f.Blame.IdleForAll,
+		Idle: f.Action == model.CloseIdle, Nodes: f.Nodes, Together: !f.Blame.Holders,
+		Holders: f.Blame.Holders, IdleFor: f.Blame.IdleFor, IdleForAll: f.Blame.IdleForAll,
 	}
 	for _, r := range sweeps(s) {
 		status, _ := kill.StatusOf(r.Plan)

@@ -80,7 +80,7 @@ func killMatching(s *console.Console, m ThreadMatcher) {
 		return killable && rows[t.Key()] == nil && filter.Match(&t)
 	}
 	if s.Opt.Runner == nil || s.Privacy || slices.ContainsFunc(threads.Threads(s.Snap), unlisted) {
-		proposeKill(s, listed, kill.PlanAll)
+		proposeKill(s, listed, kill.PlanAll, nil)
 		return
 	}
 	hint := kill.Selector{Filter: filter}
@@ -96,11 +96,14 @@ type tagger interface{ HasTags() bool }
 // killQuery proposes KILL QUERY only for threads that the person has picked, and not for those of a folded row.
 func killQuery(s *console.Console) {
 	chosen := activeSelector(s).SelectedThreads()
-	if list, tags := activeSelector(s).(tagger); len(chosen) == 1 || (tags && list.HasTags()) {
+	switch list, tags := activeSelector(s).(tagger); {
+	case len(chosen) == 1 && chosen[0].Active():
+		proposeKill(s, chosen, planOf(kill.Query), planOf(kill.Connection))
+	case len(chosen) == 1 || (tags && list.HasTags()):
 		Kill(s, chosen, kill.Query)
-		return
+	default:
+		proposeKill(s, chosen, kill.PlanAll, nil)
 	}
-	proposeKill(s, chosen, kill.PlanAll)
 }
 
 // killConnection proposes to end the selected connection.
@@ -213,14 +216,19 @@ func whyNoBulkKill(s *console.Console, m ThreadMatcher) string {
 
 // Kill asks for confirmation to kill the threads.
 func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
-	proposeKill(s, chosen, func(in *model.Snapshot, session actions.Session, keys []threads.ThreadKey) *actions.Plan {
+	proposeKill(s, chosen, planOf(kind), nil)
+}
+
+func planOf(kind kill.Kind) killPlanner {
+	return func(in *model.Snapshot, session actions.Session, keys []threads.ThreadKey) *actions.Plan {
 		return kill.Plan(in, session, keys, kind)
-	})
+	}
 }
 
 type killPlanner func(*model.Snapshot, actions.Session, []threads.ThreadKey) *actions.Plan
 
-func proposeKill(s *console.Console, chosen []threads.Thread, plan killPlanner) {
+// proposeKill offers closing, if that is set, for a thread whose transaction has changed rows.
+func proposeKill(s *console.Console, chosen []threads.Thread, plan, closing killPlanner) {
 	var keys []threads.ThreadKey
 	rows := rowsByKey(s.Snap, chosen)
 	for i := range chosen {
@@ -237,6 +245,9 @@ func proposeKill(s *console.Console, chosen []threads.Thread, plan killPlanner) 
 	}
 	k := &killProposal{session: s.Session(), shown: byStatement(chosen)}
 	k.first = plan(s.Snap, k.session, keys)
+	if closing != nil {
+		k.closing, k.key = closing(s.Snap, k.session, keys), keys[0]
+	}
 	Propose(s, k)
 }
 
@@ -260,9 +271,36 @@ type killProposal struct {
 	first   *actions.Plan // built from the snapshot of the selection
 	session actions.Session
 	shown   [][]threads.Thread
+
+	// closing is nil unless one thread is picked. It is a choice, and the preset, once the thread is seen with changed
+	// rows: after an error, its client could commit those alone.
+	closing    *actions.Plan
+	key        threads.ThreadKey
+	hasChanges bool
+	choice     int
 }
 
-var _ Annotator = (*killProposal)(nil)
+var (
+	_ Annotator = (*killProposal)(nil)
+	_ chooser   = (*killProposal)(nil)
+)
+
+func (k *killProposal) choices() (labels []string, chosen *int) {
+	if !k.hasChanges {
+		return []string{""}, &k.choice
+	}
+	return []string{"close the connection", "end only the statement"}, &k.choice
+}
+
+func (k *killProposal) chosen(now *model.Snapshot) *actions.Plan {
+	if n := now.Node(k.key.Node); k.closing != nil && n != nil && n.Sample != nil {
+		k.hasChanges = k.hasChanges || kill.HasChanges(n, k.key.Thread)
+	}
+	if k.hasChanges && k.choice == 0 {
+		return k.closing
+	}
+	return k.first
+}
 
 // Demand requests full statements, and what each transaction would have to roll back.
 func (k *killProposal) Demand() model.Subject {
@@ -279,9 +317,10 @@ func (k *killProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 }
 
 func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
-	p := actions.Replan(now, k.session, k.first)
+	first := k.chosen(now)
+	p := actions.Replan(now, k.session, first)
 	if len(p.Steps) == 0 {
-		p.Title = k.first.Title
+		p.Title = first.Title
 	}
 	var changes []actions.Exclusion
 	for i, x := range p.Excluded {
@@ -289,7 +328,7 @@ func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 			continue // the refusal names it
 		}
 		before := func(y actions.Exclusion) bool { return y.Target == x.Target }
-		if !slices.ContainsFunc(k.first.Excluded, before) {
+		if !slices.ContainsFunc(first.Excluded, before) {
 			changes = append(changes, x)
 		}
 	}

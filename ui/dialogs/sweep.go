@@ -125,7 +125,7 @@ func (p *sweepProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 		return &actions.Plan{}, nil
 	}
 	plan := p.survey.Plan(now, p.session, p.chosen())
-	p.refused, p.byHand = plan.Refusal() != "", storm.ByHand(now, plan)
+	p.refused, p.byHand = plan.Refusal() != "", storm.ByHand(plan)
 	return plan, nil
 }
 

@@ -102,7 +102,7 @@ func drawOverload(t *testing.T, seed uint64) overload {
 
 func TestAStormIsCuredWhereverHAProxySendsIt(t *testing.T) {
 	playOverload(t, overload{
-		incident: "transactions", oneAccount: true, balanced: true, failsOver: true, replication: "replica",
+		incident: "storm", oneAccount: true, balanced: true, failsOver: true, replication: "replica",
 	})
 }
 
@@ -329,7 +329,7 @@ func (s *shop) awaitHarm() float64 {
 
 // needsIndex reports whether only the index counts as the cure. Without ProxySQL, nothing else lasts.
 func (o overload) needsIndex() bool {
-	return o.pool == 0 && !o.failsOver && slices.Contains(storms, o.incident)
+	return (o.pool == 0 || o.incident == "transactions") && !o.failsOver && slices.Contains(storms, o.incident)
 }
 
 func (o overload) curedWithin() time.Duration {
@@ -405,7 +405,7 @@ func (o overload) judgeSteps(p *person, end string) {
 	case len(p.did) > 0:
 	case leaveAlone && end != declined:
 		p.tb.Errorf("want a verdict that says that no kill helps, got that %s", end)
-	case o.incident == "hot call" && o.pool == 0: // no step is safe
+	case (o.incident == "hot call" || o.incident == "sale") && o.pool == 0: // no step is safe
 	case !leaveAlone && end != explained:
 		p.tb.Errorf("no step was offered: %s", end)
 	}

@@ -70,7 +70,7 @@ func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (at
 func offerToClose(f *model.Finding, n *model.Node, list idleList, unused map[string]int) {
 	f.Action, f.Blame.User = model.CloseIdle, list.user
 	step.Add(f, step.On(model.EffectKill,
-		"To make room now, kill unused connections of "+mark.User(list.user)+" that have no transaction.", n.ID))
+		"To make room now, kill unused connections of "+mark.User(list.user)+" that have changed nothing.", n.ID))
 	host := overload.LeakingHost(unused)
 	if unused[host] < list.left { // the rest of a cut list may be another host's
 		return

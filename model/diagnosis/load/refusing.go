@@ -13,7 +13,6 @@ import (
 	"github.com/galeratop/galeratop/model/diagnosis/step"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
@@ -120,7 +119,7 @@ func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Poo
 	const slow = time.Second
 	many := func(copies int) bool { return 3*int64(copies) > pool.Connections }
 	if q := v.HotRow(n); q != nil && many(int(q.Clients)) {
-		rule.OfferKills(f, n, sqltext.Normalise(q.Example.Query))
+		v.OfferForHotRow(f, n, q)
 		return
 	}
 	v.Want(n, model.SubjectUsage|model.SubjectProcesses)

@@ -151,6 +151,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 					{Cause: "they wait for another transaction", Check: "the Locks pane lists them under that one"},
 				}
 			}
+			v.WeighKill(n, &f)
 			if holdsPurge(v, n, t) {
 				f.Evidence = append(f.Evidence, historyEvidence(v, n))
 			}

@@ -55,6 +55,7 @@ type NodePast struct {
 	sent        float64         // bytes of write-sets per second, smoothed
 	answers     []time.Duration // how long its last samples took
 	leave       leave
+	holders     holders
 	away        time.Time // since when a node that has answered does not; zero while it does
 	inside      bool      // it was in a Primary Component, by its own status or the group's
 }
@@ -97,6 +98,7 @@ func (p *Past) Add(s *model.Snapshot) {
 		if n.Up() {
 			past.away = time.Time{}
 			past.update(n, s.At)
+			past.holders.update(n, s.At)
 			past.Work.update(n.Sample, p.states)
 		} else if n.Sample != nil {
 			past.away = n.Since

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/step"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -64,6 +65,18 @@ func copiesOf(n *model.Node, blame *model.Blame) (copies []*model.Process) {
 func DeclineKills(f *model.Finding, helps string) {
 	f.Title += "; no kill will help"
 	step.Set(f, append(step.Harmless(helps), step.Of(f)...))
+}
+
+// OfferForHotRow names the account of a queue for a row that moves. Only ProxySQL can keep such a statement away from
+// the other clients, and no index helps.
+func (v *View) OfferForHotRow(f *model.Finding, n *model.Node, q *Queue) {
+	f.Evidence = append(f.Evidence, Reported(n, "waits for the row", DraftThread(&q.Example)))
+	if slices.ContainsFunc(v.Balancers, func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }) {
+		OfferKills(f, n, sqltext.Normalise(q.Example.Query))
+		return
+	}
+	f.Title += ", by " + mark.User(q.Example.User)
+	DeclineKills(f, ShortenTheHold)
 }
 
 // IsCostly reports whether the statements that keep a node's cores busy are at fault, and not just their number: they

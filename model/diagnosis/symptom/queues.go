@@ -128,7 +128,7 @@ func findQueues(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// offerForHotRow offers a step against the waiters. That costs the row no throughput, and frees their connections.
+// offerForHotRow names the statement of a queue that moves.
 func offerForHotRow(v *rule.View, f *model.Finding) {
 	for _, id := range f.Nodes {
 		n := v.Snapshot.Whole().Node(id)
@@ -136,7 +136,7 @@ func offerForHotRow(v *rule.View, f *model.Finding) {
 			form := sqltext.Normalise(q.Example.Query)
 			f.Title += ", in turn: " + mark.Statement(model.Printable(form, 80))
 			f.Evidence = append(f.Evidence, rule.Reported(n, "the queue moves", "each holder passes the row on at once"))
-			rule.OfferKills(f, n, form)
+			v.OfferForHotRow(f, n, q)
 			return
 		}
 	}

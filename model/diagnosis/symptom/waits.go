@@ -97,6 +97,7 @@ func offerStep(v *rule.View, n *model.Node, main *threads.Stall, f *model.Findin
 		f.Action = rule.KillConnection // its transaction would keep the lock, and might commit without this statement
 		text := fmt.Sprintf("If they cannot wait, kill thread %d (%s). Its changes are rolled back.", p.ID, mark.Client(p))
 		step.Add(f, step.Kill(n.ID, p.ID, text))
+		v.WeighKill(n, f)
 	}
 }
 

@@ -1,0 +1,99 @@
+package alter
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+)
+
+// checkouts send a slow SELECT between their two writes.
+type checkouts struct {
+	*cluster.Cluster
+	console        *actiontest.Console
+	served, failed atomic.Int64
+}
+
+func startCheckouts(t *testing.T, slow string) *checkouts {
+	c := &checkouts{Cluster: cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"))}
+	cluster.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE app", "CREATE TABLE app.orders (id SERIAL)",
+		"CREATE TABLE app.coupons (id INT PRIMARY KEY, code INT)",
+		"INSERT INTO app.coupons SELECT seq, seq FROM app.seq_1_to_100",
+		"ALTER TABLE app.coupons FORCE")) // which forgets the time of the last write
+	c.console = actiontest.LabConsole(t, c.Cluster, "ops", actions.Session{Cluster: "shop"})
+	for range 8 {
+		conn, ctx := actiontest.LabClient(t, c.Node(1), ""), context.WithoutCancel(t.Context())
+		actiontest.Repeat(t, 1, func() { c.buy(ctx, conn, slow) })
+	}
+	return c
+}
+
+func (c *checkouts) buy(ctx context.Context, conn *sql.Conn, slow string) {
+	const order = "INSERT INTO app.orders VALUES ()"
+	var failure error
+	for _, statement := range []string{"BEGIN", "SELECT MAX(id) FROM app.orders", order, slow, order, "COMMIT"} {
+		failure = errors.Join(failure, actiontest.Drain(ctx, conn, statement))
+	}
+	if c.served.Add(1); failure != nil {
+		c.failed.Add(1)
+	}
+}
+
+func (c *checkouts) plan(t *testing.T) *actions.Plan {
+	change := IndexOf(t.Context(), c.console.Runner, "ALTER TABLE app.coupons ADD INDEX (code)", "", nil)
+	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Second) {
+		f := Forecast(t.Context(), c.console.Runner, *change, Read(t.Context(), c.console.Runner, change.Table, nil))
+		if p := f.Plan(c.console.Latest(), c.console.Options.Session); f.Locally() && p.Refusal() == "" {
+			return p
+		}
+	}
+	t.Fatal("no build on each node is planned")
+	return nil
+}
+
+func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
+	t.Parallel()
+	c := startCheckouts(t, "SELECT id FROM app.coupons WHERE SLEEP(0.02) = 0 AND code IN (7, 8)")
+	replica, err := c.Plain(t.Context())
+	cluster.Must(t, err)
+	cluster.Must(t, replica.Exec(t.Context(), "CREATE DATABASE IF NOT EXISTS app",
+		"CREATE TABLE IF NOT EXISTS app.coupons (id INT PRIMARY KEY, code INT)",
+		"SET GLOBAL replicate_do_table = 'app.coupons'"))
+	cluster.Must(t, replica.Follow(t.Context(), c.Node(1)))
+	result := c.console.Start(t.Context(), c.plan(t)).Result()
+	if result.Stage != actions.Done || c.failed.Load() > 0 || c.served.Load() == 0 {
+		t.Fatalf("%d of %d checkouts have failed: %+v", c.failed.Load(), c.served.Load(), result)
+	}
+	const inUse = "SELECT COUNT(*) FROM information_schema.STATISTICS WHERE COLUMN_NAME = 'code' AND IGNORED = 'NO'"
+	for _, n := range append(c.Nodes(), replica) {
+		for end := time.Now().Add(time.Minute); actiontest.Scalar(t, n, inUse) != "1"; time.Sleep(time.Second) {
+			if time.Now().After(end) {
+				t.Fatalf("%s does not have the index", n.Name)
+			}
+		}
+	}
+}
+
+func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
+	t.Parallel()
+	c := startCheckouts(t, "SELECT id FROM app.coupons WHERE SLEEP(0.25) = 0 AND code IN (7, 8)")
+	run := c.console.Start(t.Context(), c.plan(t))
+	const waits = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER%' AND STATE LIKE 'Waiting%'"
+	for end := time.Now().Add(time.Minute); actiontest.Scalar(t, c.Node(1), waits) == "0"; time.Sleep(time.Second / 10) {
+		if time.Now().After(end) {
+			t.Fatal("the build does not wait for its table")
+		}
+	}
+	cluster.Must(t, c.Node(2).Exec(t.Context(), "INSERT INTO app.coupons VALUES (101, 101)"))
+	result := run.Result()
+	if result.Stage == actions.Done || c.failed.Load() > 0 {
+		t.Errorf("%d checkouts have failed: %+v", c.failed.Load(), result)
+	}
+	cluster.Must(t, c.Equal(t.Context(), "app.coupons"))
+}
