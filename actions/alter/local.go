@@ -24,14 +24,14 @@ import (
 
 const (
 	// unwrittenFor is how long a table must have had no write.
-	unwrittenFor = 5 * time.Minute
+	unwrittenFor = 30 * time.Second
 	// localLockWait outlasts the statements that run in an overload. New ones wait meanwhile.
 	localLockWait = 30 * time.Second
 )
 
 // use is what the application does with a table.
 type use struct {
-	inTransactions bool // a transaction that has changed rows runs a statement on it
+	inTransactions bool // a slow transaction that has changed rows runs a statement on it
 	isWritten      bool
 }
 
@@ -45,11 +45,12 @@ func (all Copies) useOf(ctx context.Context, r *actions.Runner, name ddl.Name) (
 			return use{true, true}
 		}
 		exists := func(rows string) (has bool) {
-			return s.Rows(ctx, "SELECT 1 FROM information_schema."+rows, 1, func(db.Row) { has = true }) != nil || has
+			err := s.Rows(ctx, "SELECT 1 FROM information_schema."+rows+" LIMIT 1", 1, func(db.Row) { has = true })
+			return has || err != nil
 		}
 		table := quote.Literal(name.Table)
-		found.inTransactions = found.inTransactions ||
-			exists("INNODB_TRX WHERE trx_rows_modified > 0 AND INSTR(trx_query, "+table+") AND trx_started < NOW()")
+		found.inTransactions = found.inTransactions || exists("INNODB_TRX WHERE trx_rows_modified > 0 AND "+
+			"trx_started < NOW() - INTERVAL 1 SECOND AND INSTR(trx_query, "+table+")")
 		found.isWritten = found.isWritten || exists(fmt.Sprintf(
 			"TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s AND UPDATE_TIME > NOW() - INTERVAL %.0f SECOND",
 			quote.Literal(name.Schema), table, unwrittenFor.Seconds()))
@@ -200,7 +201,7 @@ func giveWay(ctx context.Context, r *actions.Run, guard *db.Session, thread int6
 
 func checkAppliers(ctx context.Context, guard *db.Session) (why error) {
 	const queued = "SELECT 1 FROM information_schema.PROCESSLIST " +
-		"WHERE USER = 'system user' AND STATE LIKE 'Waiting for %metadata lock'"
+		"WHERE USER = 'system user' AND STATE LIKE 'Waiting for %metadata lock' LIMIT 1"
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	err := guard.Rows(ctx, queued, 1, func(db.Row) { why = errGaveWay })

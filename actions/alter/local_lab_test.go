@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -26,7 +27,7 @@ func startCheckouts(t *testing.T, slow string) *checkouts {
 		"CREATE TABLE app.coupons (id INT PRIMARY KEY, code INT)",
 		"INSERT INTO app.coupons SELECT seq, seq FROM app.seq_1_to_100",
 		"ALTER TABLE app.coupons FORCE")) // which forgets the time of the last write
-	c.console = actiontest.LabConsole(t, c.Cluster, "ops", actions.Session{Cluster: "shop"})
+	c.console = actiontest.LabConsole(t, c.Cluster, "lab", actions.Session{Cluster: "shop"})
 	for range 8 {
 		conn, ctx := actiontest.LabClient(t, c.Node(1), ""), context.WithoutCancel(t.Context())
 		actiontest.Repeat(t, 1, func() { c.buy(ctx, conn, slow) })
@@ -46,20 +47,26 @@ func (c *checkouts) buy(ctx context.Context, conn *sql.Conn, slow string) {
 }
 
 func (c *checkouts) plan(t *testing.T) *actions.Plan {
-	change := IndexOf(t.Context(), c.console.Runner, "ALTER TABLE app.coupons ADD INDEX (code)", "", nil)
+	const sql = "ALTER TABLE app.coupons ADD INDEX by_code (code)"
+	runner, why := c.console.Runner, "the table cannot be read"
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(time.Second) {
-		f := Forecast(t.Context(), c.console.Runner, *change, Read(t.Context(), c.console.Runner, change.Table, nil))
-		if p := f.Plan(c.console.Latest(), c.console.Options.Session); f.Locally() && p.Refusal() == "" {
+		change := IndexOf(t.Context(), runner, sql, "", nil)
+		if change == nil {
+			continue
+		}
+		f := Forecast(t.Context(), runner, *change, Read(t.Context(), runner, change.Table, nil))
+		p := f.Plan(c.console.Latest(), c.console.Options.Session)
+		if why = fmt.Sprintf("%+v %s", f.use, p.Refusal()); f.Locally() && p.Refusal() == "" {
 			return p
 		}
 	}
-	t.Fatal("no build on each node is planned")
+	t.Fatal("no build on each node is planned: " + why)
 	return nil
 }
 
 func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
 	t.Parallel()
-	c := startCheckouts(t, "SELECT id FROM app.coupons WHERE SLEEP(0.02) = 0 AND code IN (7, 8)")
+	c := startCheckouts(t, "SELECT SLEEP(3) FROM app.coupons WHERE code = 7")
 	replica, err := c.Plain(t.Context())
 	cluster.Must(t, err)
 	cluster.Must(t, replica.Exec(t.Context(), "CREATE DATABASE IF NOT EXISTS app",
@@ -82,7 +89,7 @@ func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
 
 func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
 	t.Parallel()
-	c := startCheckouts(t, "SELECT id FROM app.coupons WHERE SLEEP(0.25) = 0 AND code IN (7, 8)")
+	c := startCheckouts(t, "SELECT SLEEP(25) FROM app.coupons WHERE code = 7")
 	run := c.console.Start(t.Context(), c.plan(t))
 	const waits = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER%' AND STATE LIKE 'Waiting%'"
 	for end := time.Now().Add(time.Minute); actiontest.Scalar(t, c.Node(1), waits) == "0"; time.Sleep(time.Second / 10) {

@@ -31,7 +31,9 @@ func passesOn(turn, turns int, locked int64, holderRuns string) change {
 				Query: "UPDATE stock SET n = n - 1 WHERE id = 1",
 			})
 			open.Rows = append(open.Rows, model.Transaction{Thread: id, State: "LOCK WAIT", Age: held})
-			locks.Waits = append(locks.Waits, model.LockWait{Kind: model.LockRow, Waiter: id, Blocker: first})
+			locks.Waits = append(locks.Waits, model.LockWait{
+				Kind: model.LockRow, Waiter: id, Blocker: first, Age: held + 20*time.Second,
+			})
 		}
 		b.Sample.Status.RowLockWaits, b.Sample.Slow.Locks, b.Sample.Slow.Transactions = model.N(7), locks, open
 	}

@@ -227,7 +227,7 @@ func TestOnlyAQueueThatStandsHasAHolderToKill(t *testing.T) {
 		action string
 		thread uint64
 	}{
-		"a hot row":           {queuesForARow(6, 0), model.FindIndex, 0},
+		"a hot row":           {queuesForARow(6, 0), "", 0},
 		"the queue stands":    {queuesForARow(0, 0), "kill-connection", 900},
 		"its clients give up": {queuesForARow(6, time.Minute), "kill-connection", 900},
 	} {

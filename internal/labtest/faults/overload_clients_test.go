@@ -38,6 +38,7 @@ func startShop(tb testing.TB, more ...cluster.Option) *cluster.Cluster {
 	must(tb, n.Exec(tb.Context(), "GRANT ALL ON app.* TO web IDENTIFIED BY 'web'",
 		"CREATE TABLE app.orders (id INT PRIMARY KEY, email VARCHAR(64), customer INT)",
 		"INSERT INTO app.orders SELECT seq, MD5(seq), seq FROM app.seq_1_to_100000",
+		"ALTER TABLE app.orders FORCE", // which forgets the time of the last write
 		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, token BIGINT NOT NULL, paid INT NOT NULL DEFAULT 0)"))
 	n.DB().SetMaxIdleConns(0) // root logs in anew each time
 	return c

@@ -106,6 +106,10 @@ func TestAStormIsCuredWhereverHAProxySendsIt(t *testing.T) {
 	})
 }
 
+func TestAStormOfTransactionsGetsItsIndexFirst(t *testing.T) {
+	playOverload(t, overload{incident: "transactions", oneAccount: true, replication: "replica"})
+}
+
 func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
 	for _, incident := range []string{"storm", "transactions", "procedure"} {
 		t.Run(incident, func(t *testing.T) {
