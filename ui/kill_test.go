@@ -101,6 +101,20 @@ func TestAGroupOfShortStatementsIsNotKilledButOpened(t *testing.T) {
 	})
 }
 
+func TestXPresetsClosingWhereTheTransactionHasChangedRows(t *testing.T) {
+	w := steady().on("db1", 0, func(n *model.Node) { n.Sample.Slow.Transactions.Rows[0].Modified = 2 })
+	for want, keys := range map[string][]string{
+		"db1: KILL CONNECTION 1000": {"x", "y"}, "db1: KILL QUERY ID 7": {"x", "Right", "y"},
+	} {
+		onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
+			toQueries(s).Press(keys...)
+			if got := r.ran(); !slices.Equal(got, []string{want}) {
+				t.Errorf("%q ran %q, want %q", keys, got, want)
+			}
+		})
+	}
+}
+
 func TestTheConnectionIsKilledWithWhatThatRollsBack(t *testing.T) {
 	w := steady().on("db1", 0, func(n *model.Node) { n.Sample.Slow.Transactions.Rows[0].Modified = 120_000 })
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
@@ -192,6 +206,9 @@ func TestAllThatMatchTheFilterAreKilledTogetherAndOnesThatComeLaterAreNot(t *tes
 		for i := range n.Sample.Processes.Rows[:3] {
 			p := &n.Sample.Processes.Rows[i]
 			p.QueryID, p.Time = model.N(int64(100+i)), time.Duration(tick)*time.Second
+		}
+		for i := range n.Sample.Slow.Transactions.Rows {
+			n.Sample.Slow.Transactions.Rows[i].Modified = 0
 		}
 		if tick > 3 {
 			late := n.Sample.Processes.Rows[1]

@@ -192,7 +192,8 @@ func (r *reader) addFacts(read *reading) {
 	})
 }
 
-// readTransactions does so for a typed filter, once a second at most: InnoDB renews that list only after nobody has read it for 100 ms.
+// readTransactions does so for a typed filter, once a second at most: InnoDB renews that list only after
+// nobody has read it for 100 ms.
 func (r *reader) readTransactions(ctx context.Context) error {
 	asked, needed := time.Now(), r.typed
 	if !needed || asked.Sub(r.transactionsAt) < time.Second {

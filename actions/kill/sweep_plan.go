@@ -204,7 +204,8 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	if v.Filter == nil {
 		whose = "The requests of " + mark.User(v.User) + " that send it fail"
 	}
-	p.AddRisk(whose + " with error 1317: now " + humanize.Int(int64(v.victims)) + ", on " + actions.Names(v.Busy(s)) + ".")
+	killed := humanize.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
+	p.AddRisk(whose + " with error 1317. " + killed + ".")
 	if v.sparesTransactions() {
 		p.AddEffect("A copy inside a transaction may be other work, so only + kills it.")
 	}

@@ -171,7 +171,7 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 		"idle after a write":       {idle, with(sleeper, func(t *thread) { t.written = model.N(1) }), spared},
 		"idle with a lock":         {idle, with(sleeper, func(t *thread) { t.locked = 1 }), spared},
 		"unknown transactions":     {idle, with(sleeper, func(t *thread) { t.written = model.Num{} }), spared},
-		"between two reads":        {limit, with(sleeper, func(t *thread) { t.listed, t.Time = true, 9*time.Second }), spared},
+		"between two reads":        {limit, with(listed("Sleep", ""), func(t *thread) { t.listed = true }), spared},
 		"a run of the job":         {job, holds(20, 20), connection},
 		"a checkout like it":       {job, holds(1, 1), spared},
 		"a far larger run":         {job, holds(20, 50_000), spared},

@@ -151,11 +151,12 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	}
 	if f != nil {
 		out.Lost = []string{"Node by node, " + priceByNode(writers, f)}
-		if drainCutsCalls(s, o, f) {
+		switch {
+		case drainCutsCalls(s, o, f):
 			out.Lost = append(out.Lost, cutsCalls)
-		} else if f.Called {
+		case f.Called:
 			out.Lost = append(out.Lost, alter.AbortsCalls)
-		} else if f.Aborts() {
+		case f.Aborts():
 			out.Lost = append(out.Lost, alter.AbortsTransactions)
 		}
 		out.Means = humanize.Join("At once, all writes wait for "+f.Stall.String(), out.Means)

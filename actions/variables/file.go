@@ -152,7 +152,7 @@ func (f *File) resolved(
 	name, _ := hosts.Of(n)
 	facts := f.facts
 	// A limit that this process cannot get would lower other values, whatever the files say.
-	facts.Arguments = append(arguments, "--open-files-limit=0")
+	facts.Arguments = slices.Concat(arguments, []string{"--open-files-limit=0"})
 	return host.ReadEffective(ctx, hosts.Transport, name, facts)
 }
 

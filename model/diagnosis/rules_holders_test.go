@@ -11,7 +11,8 @@ import (
 )
 
 // passesOn has the first of eight clients hold a row, and leave after each turn but the last.
-func passesOn(turn, turns int, locked int64, holderRuns string) change {
+func passesOn(turns int, locked int64, holderRuns string) change {
+	const turn = 15 // seconds
 	return func(second int, _, b, _ *model.Node) {
 		passed := min(second/turn, turns-1)
 		held, first := time.Duration(second-passed*turn+3)*time.Second, uint64(100+passed)
@@ -46,12 +47,12 @@ func TestAHolderIsOfferedForAKillOnlyIfThatWouldCure(t *testing.T) {
 		seconds int
 		want    string
 	}{
-		"one that hangs":                  {passesOn(15, 1, 1, ""), 25, rule.KillConnection},
-		"checkouts in turn":               {passesOn(15, 9, 1, ""), 25, ""},
-		"one that hangs after its turn":   {passesOn(15, 2, 1, ""), 70, rule.KillConnection},
-		"a job":                           {passesOn(15, 1, 500, report), 25, rule.KillConnection},
-		"a job that returns":              {passesOn(15, 9, 500, report), 25, model.StopStatement},
-		"a job that returns, and is idle": {passesOn(15, 9, 500, ""), 25, rule.KillConnection},
+		"one that hangs":                  {passesOn(1, 1, ""), 25, rule.KillConnection},
+		"checkouts in turn":               {passesOn(9, 1, ""), 25, ""},
+		"one that hangs after its turn":   {passesOn(2, 1, ""), 70, rule.KillConnection},
+		"a job":                           {passesOn(1, 500, report), 25, rule.KillConnection},
+		"a job that returns":              {passesOn(9, 500, report), 25, model.StopStatement},
+		"a job that returns, and is idle": {passesOn(9, 500, ""), 25, rule.KillConnection},
 	} {
 		s, got := diagnosed(Rules(), c.seconds, c.do), ""
 		for _, f := range s.Findings {

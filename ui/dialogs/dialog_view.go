@@ -223,7 +223,7 @@ func (m *DialogMode) addChoices(e *console.Env, p *console.Page) {
 		return
 	}
 	labels, chosen := c.choices()
-	if len(labels) < 2 && ofSetting {
+	if len(labels) == 0 {
 		return
 	}
 	l := e.Line(p.Width).To(1)

@@ -287,7 +287,7 @@ var (
 
 func (k *killProposal) choices() (labels []string, chosen *int) {
 	if !k.hasChanges {
-		return []string{""}, &k.choice
+		return nil, &k.choice
 	}
 	return []string{"close the connection", "end only the statement"}, &k.choice
 }

@@ -89,7 +89,7 @@ func (p *settingProposal) writes() bool {
 func (p *settingProposal) choices() (labels []string, chosen *int) {
 	switch {
 	case p.onlyFiles() || !p.files.Writable():
-		return []string{""}, &p.choice
+		return nil, &p.choice
 	case p.order.Manager != "":
 		return []string{"make it last", "leave the files to " + p.order.Manager}, &p.choice
 	}
