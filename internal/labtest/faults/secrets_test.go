@@ -45,6 +45,7 @@ var (
 		"external_user", "feedback_user_info", "file_key_management_filename", "init_file", "proxy_protocol_networks",
 		"have_rtree_keys", "innodb_ft_user_stopword_table", "proxy_user", "redirect_url", "report_user",
 		"server_audit_excl_users", "server_audit_incl_users", "ssl_key", "wsrep_ssl_key",
+		"wsrep_provider_repl_key_format", "wsrep_provider_socket_ssl_key", "wsrep_provider_socket_ssl_password_file",
 	}
 )
 

@@ -57,6 +57,7 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_300000",
+		"ALTER TABLE shop.orders FORCE", // so that it does not count as a table that the application writes
 		"CREATE TABLE shop.carts (token BIGINT PRIMARY KEY, paid INT)",
 		"CREATE PROCEDURE shop.elsewhere() DELETE FROM carts WHERE token = 0")
 	// add returns the actions that were started, and the nodes that then have the index.
