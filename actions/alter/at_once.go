@@ -169,6 +169,8 @@ func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcom
 	case f.Locally():
 	case old.Preset && f.Called: // the CALLs have begun since the way was chosen
 		return notRun(CodeCalled, AbortsCalls)
+	case old.Preset && f.Aborts(): // or the transactions
+		return notRun(CodeNotHarmless, AbortsTransactions)
 	case f.Stall.Low > old.Stall.High:
 		return notRun(CodeNotHarmless, "all writes would now wait for "+f.Stall.String())
 	}

@@ -82,7 +82,7 @@ func (f *AtOnce) planLocally(s *model.Snapshot, session actions.Session) *action
 	p := planOnAll(s, session, IndexAtOnce, title, "SET SESSION wsrep_on = OFF", build, reveal)
 	p.Subject = f
 	p.AddRisk("New statements on this table wait until those that run have ended, for up to " +
-		humanize.Span(localLockWait) + " at a time. No request fails.")
+		humanize.Span(localLockWait) + " at a time. None is aborted, but a client with a short timeout gives up.")
 	p.AddEffect("The node with the most writes comes first. A build gives way if another node writes to the table.")
 	if f.Copies.CanRepeat() {
 		p.AddEffect("Then it is repeated for the binary logs.")

@@ -104,3 +104,15 @@ func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
 	}
 	cluster.Must(t, c.Equal(t.Context(), "app.coupons"))
 }
+
+func TestAPresetChangeAtOnceStopsIfRealTransactionsHaveBegunSince(t *testing.T) {
+	t.Parallel()
+	c := startCheckouts(t, "SELECT SLEEP(25) FROM app.coupons WHERE code = 7")
+	calm := *c.plan(t).Subject.(*AtOnce)
+	calm.Preset, calm.use, calm.notes = true, use{}, nil
+	cluster.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO app.coupons VALUES (101, 101)"))
+	result := c.console.Start(t.Context(), calm.Plan(c.console.Latest(), c.console.Options.Session)).Result()
+	if result.Stage != actions.Stopped || result.Code != CodeNotHarmless || c.failed.Load() > 0 {
+		t.Errorf("%d checkouts have failed: %+v", c.failed.Load(), result)
+	}
+}
