@@ -33,8 +33,6 @@ type Queue struct {
 	Frontend bool
 	// Idle is the client host with the most idle connections, and Running the commonest statement. Only ProxySQL tells.
 	Idle, Running Occupant
-	// InTransaction counts the idle sessions that have one. They are not part of Idle.
-	InTransaction int
 	// Connections are the sessions that have a connection of the pool. Only ProxySQL tells.
 	Connections []Connection
 }

@@ -112,6 +112,6 @@ type ClientOrigin struct {
 	Stream, Address string
 	// Session is its ID at ProxySQL, and 0 at HAProxy.
 	Session uint64
-	// InUse is true if ProxySQL shows it with a statement, a transaction, a lock or a temporary table.
+	// InUse is true if ProxySQL shows it with a statement, a lock or a temporary table.
 	InUse bool
 }

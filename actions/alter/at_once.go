@@ -84,7 +84,7 @@ func (f *AtOnce) statement(hidden bool) string {
 		sql = f.Change.HiddenSQL(serverOf(f.Copies[0].Node)) + online
 	}
 	sparesReplicas := f.Change.Drop && f.Copies.CanRepeat()
-	if !f.halfDone() && !sparesReplicas {
+	if !f.halfDone() && !sparesReplicas && !f.Copies.ReachAbsent() {
 		return sql
 	}
 	return f.ifMissing(sql)
@@ -121,6 +121,9 @@ func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	}
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.script()...)
 	p.Subject = f
+	if f.FailsRequests() {
+		p.AddRisk("The requests that use this table at that moment fail with error 1213.")
+	}
 	p.AddRisk("All writes wait for " + f.Stall.String() + ".")
 	if f.Called {
 		p.AddRisk(AbortsCalls)
@@ -162,7 +165,7 @@ func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcom
 		return notRun(known.Code, known.Evidence)
 	}
 	f, s := Forecast(ctx, r.Runner, old.Change, all), reread(ctx, r)
-	f.use.inTransactions = f.use.inTransactions || old.Locally() // the way that was confirmed stays
+	f.use.isSlow = f.use.isSlow || old.Locally() // the way that was confirmed stays
 	switch {
 	case old.Locally() && !f.Locally() && !f.Repeats():
 		return notRun(CodeNotHarmless, "the table has been written to since the way was chosen")

@@ -1,6 +1,7 @@
 package alter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // A transaction whose snapshot is older than an index gets error 1412 when it uses that index, and stays open. So a
@@ -86,15 +89,16 @@ func (f *AtOnce) awaitOlder(ctx context.Context, r *actions.Run) error {
 	if err != nil {
 		return err
 	}
-	return awaitOlderOn(ctx, r, now.Copies)
+	return awaitOlderOn(ctx, r, now.Copies, ddl.Name{})
 }
 
-// awaitOlderOn waits for the transactions that have begun before now.
-func awaitOlderOn(ctx context.Context, r *actions.Run, all Copies) error {
+// awaitOlderOn waits for the transactions that have begun before now. It leaves out those that are at work on a held
+// table, if one is named: a local ALTER waits for them by itself.
+func awaitOlderOn(ctx context.Context, r *actions.Run, all Copies, held ddl.Name) error {
 	builtAt := time.Now()
 	checkAll := func(counts func(written int64) bool) error {
 		for _, c := range all {
-			if err := checkNoneOlder(ctx, r.Runner, c.Node, builtAt, counts); err != nil {
+			if err := checkNoneOlder(ctx, r.Runner, c.Node, builtAt, held, counts); err != nil {
 				return fmt.Errorf("on %s, %w", c.Node.Name, err)
 			}
 		}
@@ -126,12 +130,13 @@ func retry(r *actions.Run, limit time.Duration, try func() error) error {
 }
 
 // checkNoneOlder fails unless a node is seen to have no transaction that may have begun before a time. A SELECT in
-// autocommit does not count, since it leaves nothing open.
+// autocommit does not count, since it leaves nothing open. Nor does a reader that has been idle for snapshotWait.
 func checkNoneOlder(
-	ctx context.Context, r *actions.Runner, n *model.Node, since time.Time, counts func(written int64) bool,
+	ctx context.Context, r *actions.Runner, n *model.Node, since time.Time, held ddl.Name, counts func(written int64) bool,
 ) error {
 	const sql = "SELECT trx_mysql_thread_id, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age, " +
-		"trx_autocommit_non_locking AS lone_select, trx_rows_modified FROM information_schema.INNODB_TRX"
+		"trx_autocommit_non_locking AS lone_select, trx_rows_modified, trx_tables_in_use " +
+		"FROM information_schema.INNODB_TRX"
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	s, err := db.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
@@ -139,12 +144,17 @@ func checkNoneOlder(
 		return err
 	}
 	defer s.Close()
+	forgotten, onTable, err := sortThreads(ctx, s, held)
+	if err != nil {
+		return err
+	}
 	var older int64
 	seconds := int64(time.Since(since).Seconds()) // rounded down, since the server counts whole seconds
-	err = s.Each(ctx, sql, 4, func(row db.Row) {
-		thread, age, autocommit := row.Num(0).V, row.Num(1).Or(seconds), row.Num(2).V == 1
+	err = s.Each(ctx, sql, 5, func(row db.Row) {
+		thread, age, autocommit, written := row.Num(0).V, row.Num(1).Or(seconds), row.Num(2).V == 1, row.Num(3).V
 		isOlder := thread != 0 && age >= seconds
-		if isOlder && !autocommit && counts(row.Num(3).V) {
+		isExcused := autocommit || (forgotten[thread] && written == 0) || (onTable[thread] && row.Num(4).V > 0)
+		if isOlder && !isExcused && counts(written) {
 			older = thread
 		}
 	})
@@ -152,4 +162,17 @@ func checkNoneOlder(
 		return err
 	}
 	return fmt.Errorf("thread %d still has a transaction that is older than the index", older)
+}
+
+// sortThreads finds the threads that have been idle for snapshotWait, and those whose statement names a table.
+func sortThreads(ctx context.Context, s *db.Session, table ddl.Name) (idle, onTable map[int64]bool, _ error) {
+	idle, onTable = map[int64]bool{}, map[int64]bool{}
+	err := s.Each(ctx, "SELECT ID, COMMAND, TIME, DB, INFO FROM information_schema.PROCESSLIST", 5, func(row db.Row) {
+		id := row.Num(0).V
+		idle[id] = row.Raw(1) == "Sleep" && row.Duration(2, time.Second) >= snapshotWait
+		onTable[id] = slices.ContainsFunc(sqltext.Tables(row.Raw(4)), func(t sqltext.Table) bool {
+			return t.Name == table.Table && cmp.Or(t.Schema, row.Raw(3)) == table.Schema
+		})
+	})
+	return idle, onTable, err
 }

@@ -159,7 +159,7 @@ func (t Turn) queueLasts(s *model.Snapshot) actions.Check {
 	rate, known := 0.0, size(option).Known
 	for _, member := range s.Members().Nodes {
 		rate += member.Rates.ReplicatedBps.V
-		known = known && (member.Rates.ReplicatedBps.Known || member.Defunct())
+		known = known && (member.Rates.ReplicatedBps.Known || member.Defunct() || IsAbsent(member))
 	}
 	if !known {
 		return actions.Unproven(text, "gcache.size or the rate of writes is not known yet").RefusedAs(CodeQueue)

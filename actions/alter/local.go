@@ -27,10 +27,13 @@ const (
 	unwrittenFor = 30 * time.Second
 	// localLockWait outlasts the statements that run in an overload. New ones wait meanwhile.
 	localLockWait = 30 * time.Second
+	// crowd is how many slow statements are an overload. Behind a single report, quick ones must not be made to wait.
+	crowd = 4
 )
 
 // use is what the application does with a table.
 type use struct {
+	isSlow         bool // several statements on it have run for a while, or one of such a transaction
 	inTransactions bool // a slow transaction that has changed rows runs a statement on it
 	isWritten      bool
 }
@@ -42,16 +45,23 @@ func (all Copies) useOf(ctx context.Context, r *actions.Runner, name ddl.Name) (
 	for _, c := range all {
 		s, err := db.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
 		if err != nil {
-			return use{true, true}
+			return use{true, true, true}
 		}
-		exists := func(rows string) (has bool) {
-			err := s.Rows(ctx, "SELECT 1 FROM information_schema."+rows+" LIMIT 1", 1, func(db.Row) { has = true })
+		exist := func(count int, rows string) (has bool) {
+			sql := fmt.Sprint("SELECT 1 FROM information_schema.", rows, " LIMIT 1 OFFSET ", count-1)
+			err := s.Rows(ctx, sql, 1, func(db.Row) { has = true })
 			return has || err != nil
 		}
 		table := quote.Literal(name.Table)
-		found.inTransactions = found.inTransactions || exists("INNODB_TRX WHERE trx_rows_modified > 0 AND "+
+		found.inTransactions = found.inTransactions || exist(1, "INNODB_TRX WHERE trx_rows_modified > 0 AND "+
 			"trx_started < NOW() - INTERVAL 1 SECOND AND INSTR(trx_query, "+table+")")
-		found.isWritten = found.isWritten || exists(fmt.Sprintf(
+		slow := "TIME >= 1"
+		if serverOf(c.Node).Flavour == model.FlavourMariaDB {
+			slow = "TIME_MS >= 200"
+		}
+		found.isSlow = found.isSlow || found.inTransactions ||
+			exist(crowd, "PROCESSLIST WHERE ID <> CONNECTION_ID() AND "+slow+" AND INSTR(INFO, "+table+")")
+		found.isWritten = found.isWritten || exist(1, fmt.Sprintf(
 			"TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s AND UPDATE_TIME > NOW() - INTERVAL %.0f SECOND",
 			quote.Literal(name.Schema), table, unwrittenFor.Seconds()))
 		s.Close()
@@ -62,8 +72,11 @@ func (all Copies) useOf(ctx context.Context, r *actions.Runner, name ddl.Name) (
 // Locally reports whether each node builds the index by itself, while it serves.
 func (f *AtOnce) Locally() bool {
 	isOther := func(c Copy) bool { return serverOf(c.Node).Flavour != model.FlavourMariaDB }
-	return f.use.inTransactions && !f.use.isWritten && f.Hides() && !slices.ContainsFunc(f.Copies, isOther)
+	return f.use.isSlow && !f.use.isWritten && f.Hides() && !slices.ContainsFunc(f.Copies, isOther)
 }
+
+// FailsRequests reports whether the change would abort statements that are known to run.
+func (f *AtOnce) FailsRequests() bool { return !f.Locally() && f.use.isSlow }
 
 // Aborts reports whether the change would abort work halfway.
 func (f *AtOnce) Aborts() bool { return !f.Locally() && (f.Called || f.use.inTransactions) }
@@ -72,8 +85,15 @@ func (f *AtOnce) Aborts() bool { return !f.Locally() && (f.Called || f.use.inTra
 const AbortsTransactions = "Transactions with changed rows use this table. A change at once aborts them, and a " +
 	"client that goes on after an error commits the rest of its work alone."
 
+// localScript keeps the lock where that is short. LOCK=NONE waits for it twice, each time for as long as a statement
+// takes in the overload, and builds on what CPU those leave.
 func (f *AtOnce) localScript() (build, reveal string) {
-	return f.Change.HiddenSQL(serverOf(f.Copies[0].Node)) + online, f.reveal()
+	const exclusive = ", ALGORITHM=INPLACE, LOCK=EXCLUSIVE"
+	server, lock := serverOf(f.Copies[0].Node), online
+	if f.Copies.Small() {
+		lock = exclusive
+	}
+	return f.Change.HiddenSQL(server) + lock, f.Change.RevealSQL(server) + exclusive
 }
 
 func (f *AtOnce) planLocally(s *model.Snapshot, session actions.Session) *actions.Plan {
@@ -85,7 +105,7 @@ func (f *AtOnce) planLocally(s *model.Snapshot, session actions.Session) *action
 		humanize.Span(localLockWait) + " at a time. None is aborted, but a client with a short timeout gives up.")
 	p.AddEffect("The node with the most writes comes first. A build gives way if another node writes to the table.")
 	if f.Copies.CanRepeat() {
-		p.AddEffect("Then it is repeated for the binary logs.")
+		p.AddEffect("Then it is repeated for " + f.Copies.Stragglers() + ".")
 	}
 	f.addFit(p)
 	// It waits for transactions, and stops no writes.
@@ -130,7 +150,7 @@ func (f *AtOnce) buildOn(ctx context.Context, r *actions.Run, c Copy) (ran []str
 			return ran, err
 		}
 	}
-	if err := awaitOlderOn(ctx, r, Copies{c}); err != nil {
+	if err := awaitOlderOn(ctx, r, Copies{c}, f.Change.Table); err != nil {
 		return ran, err
 	}
 	return append(ran, reveal), alterLocally(ctx, r, c.Node, reveal)

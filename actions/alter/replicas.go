@@ -10,15 +10,28 @@ import (
 )
 
 // A change node by node is in no binary log, so an asynchronous replica misses it, and stops at the next statement that
-// names the index. It is therefore repeated in total order, with IF NOT EXISTS or IF EXISTS. The nodes only log that.
+// names the index. So does a node that is absent. The change is therefore repeated in total order, with IF NOT EXISTS
+// or IF EXISTS. The nodes only log that.
 
 // FailsCommits is what the repetition costs: like any change in total order, it takes part in certification.
 const FailsCommits = "A commit on the table that is under way at that instant gets a deadlock error."
 
-// CanRepeat reports whether a node has a binary log, and all can pass over a change that they have.
+// CanRepeat reports whether a node has a binary log or is absent, and all can pass over a change that they have.
 func (all Copies) CanRepeat() bool {
 	cannot := func(c Copy) bool { return c.Err != nil || serverOf(c.Node).Flavour != model.FlavourMariaDB }
-	return !slices.ContainsFunc(all, cannot) && slices.ContainsFunc(all, func(c Copy) bool { return Logs(c.Node) })
+	hasReader := func(c Copy) bool { return c.hasAbsentPeer || Logs(c.Node) }
+	return !slices.ContainsFunc(all, cannot) && slices.ContainsFunc(all, hasReader)
+}
+
+// ReachAbsent reports whether a node is absent, and the repetition brings it the change.
+func (all Copies) ReachAbsent() bool { return all.CanRepeat() && all[0].hasAbsentPeer }
+
+// Stragglers names those for whom a change is repeated.
+func (all Copies) Stragglers() string {
+	if all.ReachAbsent() {
+		return "nodes that are down, and any replicas"
+	}
+	return "asynchronous replicas"
 }
 
 // HasReplicas reports whether anything is seen to read the binary log of a member.
@@ -41,7 +54,7 @@ func (f *AtOnce) Repeats() bool {
 // planRepetition starts only while no lock is in the way. A timeout cannot bound the wait instead, since a node that
 // gives up while the others succeed is expelled.
 func (f *AtOnce) planRepetition(s *model.Snapshot, session actions.Session) *actions.Plan {
-	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on asynchronous replicas", f.script()...)
+	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on "+f.Copies.Stragglers(), f.script()...)
 	p.Subject = f
 	p.AddRisk(FailsCommits)
 	p.AddEffect("The nodes have the change, and only write the statement to their binary logs.")

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // Copy is a table as one node has it.
@@ -25,6 +26,8 @@ type Copy struct {
 	Children   []ddl.ForeignKey
 	LacksAlter bool // no grant of the account allows it
 	Err        error
+
+	hasAbsentPeer bool
 }
 
 // Copies is a table on all members.
@@ -34,16 +37,22 @@ const readTimeout = 15 * time.Second
 
 var errSilent = errors.New("it does not answer")
 
-// Read reads a table from all members at once. Finding its children opens every table of a server, so those of
-// earlier, which may be nil, are kept.
+// IsAbsent reports whether a node is out of the group. It gets a replicated change when it rejoins.
+func IsAbsent(n *model.Node) bool {
+	return judge.IsAway(n) && judge.StandingOf(n).Place != model.UnknownPlace && !n.Defunct()
+}
+
+// Read reads a table from all members at once, but for those that are absent. Finding its children opens every table
+// of a server, so those of earlier, which may be nil, are kept.
 func Read(ctx context.Context, r *actions.Runner, name ddl.Name, earlier Copies) Copies {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	members := slices.DeleteFunc(slices.Clone(r.Latest().Members().Nodes), (*model.Node).Defunct)
+	known := r.Latest().Members().Nodes
+	members := slices.DeleteFunc(slices.Clone(known), func(n *model.Node) bool { return n.Defunct() || IsAbsent(n) })
 	out := make(Copies, len(members))
 	var all safe.Group
 	for i, n := range members {
-		out[i].Node = n
+		out[i].Node, out[i].hasAbsentPeer = n, slices.ContainsFunc(known, IsAbsent)
 		all.Go(func() { out[i].Err = out[i].read(ctx, r, name, earlier.On(n.ID)) })
 	}
 	all.Wait()

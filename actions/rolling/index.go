@@ -63,6 +63,12 @@ func (t *progress) allAtOnce() Move {
 	return m
 }
 
+// passesOver reports whether a node is down, and the change of an index will reach it in total order.
+func (t *progress) passesOver(n *model.Node) bool {
+	x := t.order.Index
+	return x != nil && alter.IsAbsent(n) && len(t.copies) > 0 && (x.AtOnce || t.copies.ReachAbsent())
+}
+
 // isUnlogged reports whether a node was changed on its own, and the change is still to be put into the binary logs.
 func (t *progress) isUnlogged() bool {
 	if !t.repeats(t.Snapshot) {
@@ -83,7 +89,7 @@ func (t *progress) isUnlogged() bool {
 // CALL halfway, which is not risked for replicas that may not exist.
 func (v *View) repeats(s *model.Snapshot) bool {
 	mayCutCall := v.atOnce != nil && v.atOnce.Called
-	return v.copies.CanRepeat() && (!mayCutCall || alter.HasReplicas(s))
+	return v.copies.CanRepeat() && (!mayCutCall || alter.HasReplicas(s) || v.copies.ReachAbsent())
 }
 
 // finish ends a change that all nodes have, after its repetition for replicas.
@@ -230,6 +236,9 @@ func (t *progress) compare() Move {
 	done := "all nodes have the index"
 	if t.order.Index.Drop {
 		done = "no node has the index"
+	}
+	if slices.ContainsFunc(t.Snapshot.Members().Nodes, t.passesOver) {
+		done = "apart from those that are down, " + done
 	}
 	if differs := t.copies.Differences(true); len(differs) > 0 {
 		why := done + ", but the table DIFFERS in other ways between " + strings.Join(differs, "; ")

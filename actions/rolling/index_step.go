@@ -109,10 +109,10 @@ func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	if !f.Hides() && !f.Change.Drop {
 		return false
 	}
-	if f.Copies.Small() || f.Locally() {
+	if f.Locally() || (f.Copies.Small() && !f.FailsRequests()) {
 		return true
 	}
-	return f.Stall.High <= longest && fixedWriters(s, o, v.copies) != nil
+	return (f.Copies.Small() || f.Stall.High <= longest) && fixedWriters(s, o, v.copies) != nil
 }
 
 // askForIndex fills in the first question, with the price of both ways.
@@ -236,7 +236,7 @@ func describeIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 func (v *View) describeReplicas(out *steps.Move, s *model.Snapshot) {
 	switch {
 	case v.repeats(s):
-		out.Will = append(out.Will, "Then it is repeated for the binary logs. "+alter.FailsCommits)
+		out.Will = append(out.Will, "Then it is repeated for "+v.copies.Stragglers()+". "+alter.FailsCommits)
 	case alter.HasReplicas(s), slices.ContainsFunc(s.Members().Nodes, alter.Logs):
 		out.Lost = append(out.Lost, missesReplicas)
 	}

@@ -168,6 +168,9 @@ func (t *progress) runsOf(m Member, ids ...string) []actions.PastRun {
 func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool) {
 	if x := t.order.Index; x != nil {
 		n := m.in(t.Snapshot)
+		if n != nil && t.passesOver(n) {
+			return "", "is down, and gets the change when it rejoins", true
+		}
 		return "", "has the change", n != nil && t.copies.Has(n.ID, x.IndexChange)
 	}
 	stops, starts := t.runsOf(m, service.Stop), t.runsOf(m, service.Start)
@@ -379,7 +382,7 @@ func (t *progress) whenQuiet(m Move) Move {
 	for _, n := range t.Snapshot.Members().Nodes {
 		queue := n.Status().RecvQueue
 		switch {
-		case n.Defunct():
+		case n.Defunct(), t.passesOver(n):
 		case !n.Up():
 			return t.waitForRecovery(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is taken out")
 		case isOutside(n):

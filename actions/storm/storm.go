@@ -8,10 +8,16 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/queryrule"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/dialect"
+	"github.com/galeratop/galeratop/model/indexadvice"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/overload"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 // Survey is a load with all that can be done about it.
@@ -19,12 +25,41 @@ type Survey struct {
 	*kill.Survey
 	// Proxy is nil unless the copies may come through ProxySQL.
 	Proxy *queryrule.Offer
+	// IndexCures is true if the statement was found to lack an index that we may add.
+	IndexCures bool
 }
 
 // Look reads the nodes of a hint, and the ProxySQLs in front of them.
 func Look(ctx context.Context, r *actions.Runner, hint kill.Selector) *Survey {
 	v := kill.Look(ctx, r, hint)
-	return &Survey{v, queryrule.Look(ctx, r, v)}
+	return &Survey{Survey: v, Proxy: queryrule.Look(ctx, r, v)}
+}
+
+// SeekIndex sets IndexCures. An index does not end the copies that already run, so it only cures a statement that keeps
+// coming. Nobody has asked for the plan, so a server that EXPLAIN can crash is left alone.
+func (v *Survey) SeekIndex(ctx context.Context, s *model.Snapshot, by alter.Adviser) {
+	if !v.Recurs || v.Holders || v.Example.Process == nil {
+		return
+	}
+	n := ExplainsOn(s, v.Example.Node.ID)
+	if n == nil || dialect.CrashesInExplain(&n.Sample.Server) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, kill.Patience)
+	defer cancel()
+	advice, err := by.Advise(ctx, indexadvice.Question{Node: n, Process: Call(&v.Example), Awaits: true})
+	v.IndexCures = err == nil && len(advice.Cures) > 0
+}
+
+// ExplainsOn returns the node that has run a statement, or another if that is full, or nil.
+func ExplainsOn(s *model.Snapshot, ran string) *model.Node {
+	hasRoom := func(n *model.Node) bool { return n != nil && n.Up() && !judge.IsFull(n) }
+	return lists.Find(append([]*model.Node{s.Node(ran)}, s.Members().Nodes...), hasRoom)
+}
+
+// Call returns what is needed to explain a copy, without its thread, which will have gone on to something else.
+func Call(t *threads.Thread) model.Process {
+	return model.Process{Query: t.Query, DB: t.DB, Examined: t.Examined}
 }
 
 // Step is one way to deal with a load.
@@ -83,10 +118,13 @@ const (
 	MustNotKill         // the verdict says so
 )
 
-// Recommended returns the step that is preset. For Index, the refusal may say why no quicker step is safe.
+// Recommended returns the step that is preset. Only the index fails no request, so it comes first where it cures.
+// Otherwise Index stands for no step at all, and the refusal may say why.
 func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
 	inCall := v.Call != overload.NoSign
 	switch {
+	case v.IndexCures:
+		return Index, nil
 	case v.Idle && premise == CameBack, v.Holders && v.MayRepeat(s):
 		return KeepKilling, nil
 	case v.Holders, premise == Overload && !v.Recurs && !inCall && !v.HasChanges:
@@ -110,7 +148,7 @@ func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions
 	return KeepKilling, nil
 }
 
-// Why only the index is recommended.
+// Why no kill and no rule is recommended.
 const (
 	CodeUnread = "digests-unread"
 	CodeWrites = "recurring-write"

@@ -20,32 +20,34 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 	known := &queryrule.Offer{Digests: []balancer.Digest{{ID: "0x1"}}, Instances: []queryrule.Instance{{Name: "lb1"}}}
 	awaited, unread := &queryrule.Offer{}, &queryrule.Offer{Unread: balancer.ErrDigestsAbort}
 	for name, c := range map[string]struct {
-		old, idle, writes, changes, holders bool
-		call                                overload.Sign
-		proxy                               *queryrule.Offer
-		premise                             Premise
-		want                                Step
-		code                                string
+		old, idle, writes, changes, holders, index bool
+		call                                       overload.Sign
+		proxy                                      *queryrule.Offer
+		premise                                    Premise
+		want                                       Step
+		code                                       string
 	}{
-		"a storm":                    {want: KeepKilling},
-		"a runaway":                  {old: true, want: KillOnce},
-		"a runaway that came back":   {old: true, premise: CameBack, want: KeepKilling},
-		"a runaway write":            {old: true, writes: true, want: KillOnce},
-		"a storm in transactions":    {changes: true, want: Index, code: kill.CodeHasChanges},
-		"a job that returns":         {old: true, changes: true, holders: true, want: KeepKilling},
-		"a storm of writes":          {writes: true, want: Index, code: CodeWrites},
-		"a CALL":                     {old: true, writes: true, call: overload.SignBody, want: Index, code: kill.CodeInCall},
-		"the verdict forbids kills":  {premise: MustNotKill, want: Index},
-		"a leak":                     {old: true, idle: true, want: KillOnce},
-		"a storm behind ProxySQL":    {proxy: known, want: Divert},
-		"a CALL behind ProxySQL":     {proxy: known, call: overload.SignBody, premise: MustNotKill, want: Divert},
-		"no copy has ended yet":      {proxy: awaited, want: KillOnce},
-		"the digests cannot be read": {proxy: unread, want: Index, code: CodeUnread},
+		"a storm":                     {want: KeepKilling},
+		"a storm that an index cures": {index: true, want: Index},
+		"the same, behind ProxySQL":   {index: true, proxy: known, want: Index},
+		"a runaway":                   {old: true, want: KillOnce},
+		"a runaway that came back":    {old: true, premise: CameBack, want: KeepKilling},
+		"a runaway write":             {old: true, writes: true, want: KillOnce},
+		"a storm in transactions":     {changes: true, want: Index, code: kill.CodeHasChanges},
+		"a job that returns":          {old: true, changes: true, holders: true, want: KeepKilling},
+		"a storm of writes":           {writes: true, want: Index, code: CodeWrites},
+		"a CALL":                      {old: true, writes: true, call: overload.SignBody, want: Index, code: kill.CodeInCall},
+		"the verdict forbids kills":   {premise: MustNotKill, want: Index},
+		"a leak":                      {old: true, idle: true, want: KillOnce},
+		"a storm behind ProxySQL":     {proxy: known, want: Divert},
+		"a CALL behind ProxySQL":      {proxy: known, call: overload.SignBody, premise: MustNotKill, want: Divert},
+		"no copy has ended yet":       {proxy: awaited, want: KillOnce},
+		"the digests cannot be read":  {proxy: unread, want: Index, code: CodeUnread},
 	} {
 		load := &kill.Survey{Selector: kill.Selector{Nodes: []string{n.ID}, Idle: c.idle}}
 		load.Recurs, load.Writes, load.Call = !c.old, c.writes, c.call
 		load.HasChanges, load.Holders = c.changes, c.holders
-		v := &Survey{Survey: load}
+		v := &Survey{Survey: load, IndexCures: c.index}
 		if c.proxy != nil {
 			v.Proxy = new(*c.proxy)
 			v.Proxy.Survey = load

@@ -27,8 +27,6 @@ type Session struct {
 
 	hostgroup int64
 	idle      bool
-	// inTransaction is true if it is idle, and keeps its connection for no other reason than a transaction.
-	inTransaction bool
 	// holds is true if it is idle with something that its client may count on for as long as it likes.
 	holds bool
 }
@@ -41,8 +39,9 @@ const (
 	flagSavepoint      = 0x800
 )
 
-// inUse reports whether a session must stay, however long it has been idle.
-func (s *Session) inUse() bool { return !s.idle || s.inTransaction || s.holds }
+// inUse reports whether a session must stay, however long it has been idle. Whether a transaction has changed or locked
+// a row, only its server can tell.
+func (s *Session) inUse() bool { return !s.idle || s.holds }
 
 // Sessions implements Proxy.
 func (p *proxySQL) Sessions(ctx context.Context) (all []Session, err error) {
@@ -75,8 +74,6 @@ func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Sess
 			s.SeenAs = proxyAddress(r, 4)
 		}
 		if s.idle {
-			// ProxySQL does not show a transaction. It flags every other reason to keep a connection, such as a variable.
-			s.inTransaction = r.Num(8).V == 0 && p.setup.multiplexes
 			s.holds = r.Num(8).V&(flagLockTables|flagTemporaryTable|flagGetLock|flagSavepoint) != 0
 		} else {
 			s.Statement = scrub.Statement(r.Raw(9), textLength)
@@ -185,8 +182,6 @@ func queueOf(group int64, sessions []Session) model.Queue {
 		switch {
 		case s.SeenAs == "":
 			q.Waiting, q.Wait = q.Waiting+1, max(q.Wait, s.Time)
-		case s.idle && s.Time >= time.Second && s.inTransaction:
-			q.InTransaction++
 		case !s.inUse() && s.Time >= time.Second:
 			idle[model.Occupant{User: s.User, Host: s.Host}]++
 		case s.Statement != "":

@@ -56,11 +56,11 @@ type proxySetup struct {
 	limits    map[proxyKey]int64 // max_connections, like weights
 	rules     []model.QueryRule  // that a galeratop has added
 
-	digests, multiplexes bool // mysql-query_digests and mysql-multiplexing
-	digestLength         int
-	wait                 time.Duration // see waitVariable
-	release              model.Release
-	editsAside           bool // see editedPrefix
+	digests      bool // mysql-query_digests
+	digestLength int
+	wait         time.Duration // see waitVariable
+	release      model.Release
+	editsAside   bool // see editedPrefix
 }
 
 const (
@@ -138,8 +138,6 @@ func (s *proxySetup) addVariable(r db.Row) {
 	switch r.Raw(0) {
 	case "mysql-query_digests":
 		s.digests = r.Raw(1) == "true"
-	case "mysql-multiplexing":
-		s.multiplexes = r.Raw(1) == "true"
 	case "mysql-query_digests_max_digest_length":
 		s.digestLength = int(r.Num(1).V)
 	case waitVariable:

@@ -90,9 +90,6 @@ func TestAFullPoolNamesOnlyWhatHasManyOfItsConnections(t *testing.T) {
 	if f := finding(model.Queue{Running: victim}, nil); strings.Contains(f.Title, victim.Form) {
 		t.Errorf("one connection is blamed: %s", f.Title)
 	}
-	if f := finding(model.Queue{InTransaction: 24}, nil); f.Action != "" || !strings.Contains(f.Title, "24") {
-		t.Errorf("want the open transactions counted, and none ended, got %q and %q", f.Title, f.Action)
-	}
 	inBursts := func(second int, a, b, c *model.Node) {
 		hostWith(64, 0.4)(second, a, b, c)
 		if second%4 != 3 {

@@ -29,9 +29,9 @@ var killActions = map[string]struct {
 
 // overloadActions names the remedies that are no actions of package nodes. Most aim at a statement or an account.
 var overloadActions = map[string]string{
-	model.StopStatement: "kill the statement", model.CloseIdle: "close the idle connections",
+	model.StopStatement: "find its index, or kill it", model.CloseIdle: "close the idle connections",
 	model.FindIndex: "find its index", model.JustExplain: "find its index", model.LiftLimit: "lift the limit",
-	model.RefuseStatement: "hold the statement back in ProxySQL", model.RemoveQueryRule: "remove the rule",
+	model.RefuseStatement: "find its index, or divert it in ProxySQL", model.RemoveQueryRule: "remove the rule",
 	model.RaiseConnections: "raise max_connections", model.WriteOptionFile: "move its values",
 	model.Retire: "finish retiring it",
 }
@@ -66,6 +66,9 @@ func RemedyName(s *console.Console, f *model.Finding) string {
 		return fmt.Sprintf("as a guess, %s thread %d on %s", kill.name, f.Thread, n.Name)
 	case kills:
 		return fmt.Sprintf("%s thread %d on %s", kill.name, f.Thread, n.Name)
+	}
+	if f.Blame.Holders {
+		return "end each run of the job"
 	}
 	return cmp.Or(overloadActions[f.Action], f.Action+" "+n.Name)
 }

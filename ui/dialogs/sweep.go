@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/alter"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/storm"
 	"github.com/galeratop/galeratop/collector/balancer"
@@ -39,9 +40,9 @@ type sweepProposal struct {
 	// cures is true if the step is to be the recommended one, under the premise.
 	cures   bool
 	premise storm.Premise
-	// onlyIndex says why the index is recommended.
-	onlyIndex *actions.Refusal
-	keptPlan  bool
+	// unsafe says why neither a kill nor a rule is recommended.
+	unsafe   *actions.Refusal
+	keptPlan bool
 }
 
 var (
@@ -70,7 +71,7 @@ func (p *sweepProposal) chosen() storm.Step {
 func (p *sweepProposal) take(s *console.Console, survey *storm.Survey) {
 	p.step, p.survey = p.chosen(), survey
 	if p.cures {
-		p.step, p.onlyIndex = survey.Recommended(s.Present(), p.premise)
+		p.step, p.unsafe = survey.Recommended(s.Present(), p.premise)
 		p.cures = false
 	}
 	if p.choice = slices.Index(survey.Steps(), p.step); p.choice < 0 {
@@ -100,8 +101,14 @@ func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 		known = p.survey.Survey
 	}
 	runner, hint := s.Opt.Runner, p.hint
+	adviser, seeksIndex := s.Opt.Inspector.(alter.Adviser)
+	// A console that cannot add the index needs the statements of the other steps. So does a person who has chosen one.
+	seeksIndex = seeksIndex && p.cures && p.premise != storm.CameBack && s.WhyReadOnly() == ""
 	return p.next(s, known, func(ctx context.Context) tea.Msg {
 		found := storm.Look(ctx, runner, hint)
+		if seeksIndex {
+			found.SeekIndex(ctx, runner.Latest(), adviser)
+		}
 		return surveyReply{p, &p.looker, known == nil, found.Survey, func(s *console.Console) { p.take(s, found) }}
 	})
 }
@@ -114,8 +121,8 @@ func (p *sweepProposal) explain(s *console.Console) tea.Cmd {
 		return nil
 	}
 	s.Mode = m.under
-	if p.onlyIndex != nil {
-		s.Notify("Only an index is safe: " + s.RedactPlan(mark.Plain(p.onlyIndex.Text)) + ".")
+	if p.unsafe != nil {
+		s.Notify("No kill is safe: " + s.RedactPlan(mark.Plain(p.unsafe.Text)) + ".")
 	}
 	return explainExample(s, &p.survey.Example)
 }

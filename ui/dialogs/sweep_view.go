@@ -14,11 +14,9 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/actions/storm"
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/dialect"
 	"github.com/galeratop/galeratop/model/indexadvice"
-	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -140,12 +138,10 @@ func without(run func(*console.Console)) func(*console.Console) tea.Cmd {
 }
 
 func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
-	nodes := s.Present().Members().Nodes
-	hasRoom := func(n *model.Node) bool { return n != nil && n.Up() && !judge.IsFull(n) }
-	n := lists.Find(append([]*model.Node{s.Present().Node(example.Node.ID)}, nodes...), hasRoom)
+	n := storm.ExplainsOn(s.Present(), example.Node.ID)
 	for _, pane := range s.Panes {
 		if p, can := pane.(explainer); can && n != nil {
-			return p.ExplainExample(s, n, model.Process{Query: example.Query, DB: example.DB, Examined: example.Examined})
+			return p.ExplainExample(s, n, storm.Call(example))
 		}
 	}
 	s.Notify("no node has a connection left to explain it on")

@@ -12,6 +12,7 @@ import (
 	"net"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -39,7 +40,8 @@ func startShop(tb testing.TB, more ...cluster.Option) *cluster.Cluster {
 		"CREATE TABLE app.orders (id INT PRIMARY KEY, email VARCHAR(64), customer INT)",
 		"INSERT INTO app.orders SELECT seq, MD5(seq), seq FROM app.seq_1_to_100000",
 		"ALTER TABLE app.orders FORCE", // which forgets the time of the last write
-		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, token BIGINT NOT NULL, paid INT NOT NULL DEFAULT 0)"))
+		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, token BIGINT NOT NULL)",
+		"CREATE TABLE app.payments LIKE app.carts"))
 	n.DB().SetMaxIdleConns(0) // root logs in anew each time
 	return c
 }
@@ -53,13 +55,33 @@ func scan(weight int) string {
 const endless = "SELECT COUNT(*) FROM orders a " +
 	"WHERE (SELECT COUNT(*) FROM orders b WHERE UPPER(b.email) = UPPER(a.email)) > %d"
 
-// A cart that is committed and not paid is half a transaction. Each request has a token of its own, so two carts with
-// the same one are work that was done twice. A procedure begins by committing a cart with the negative token.
+// A cart without its payment, or a payment without its cart, is half an order. Each request has a token of its own, so
+// two carts with the same one are work that was done twice. A procedure begins by committing one with the negative token.
 const (
 	token    = "%t"
 	openCart = "INSERT INTO carts (token) VALUES (" + token + ")"
-	payCart  = "UPDATE carts SET paid = 1 WHERE id = LAST_INSERT_ID()"
+	payCart  = "INSERT INTO payments (token) VALUES (" + token + ")"
 )
+
+// kind is how a client deals with errors. None sends a ROLLBACK.
+type kind int64
+
+const (
+	givesUp       kind = iota // at the first error, and a pool hands the connection to the very next request
+	reconnects                // silently, and sends the statement again, as DBD::mysql does
+	goesOnAlways              // reconnects too, and ignores any other error, as WordPress does
+	noTransaction             // gives up, and has committed each statement
+	kinds
+)
+
+// kindOf scatters the kinds, so that each meets every request of a cycle.
+func kindOf(token int64) kind { return kind(token*2654435761>>8) % kinds }
+
+// outcome is how a request has ended.
+type outcome struct {
+	err error // the first
+	at  time.Time
+}
 
 // clients are the application. They end with their test.
 type clients struct {
@@ -68,7 +90,7 @@ type clients struct {
 	pooled  bool // else each request logs in
 	all     sync.WaitGroup
 	tokens  atomic.Int64
-	failed  sync.Map // has the tokens of the requests that ended with an error
+	ended   sync.Map // has the outcome of each token
 }
 
 func newClients(tb testing.TB, address string, pooled bool) *clients {
@@ -115,37 +137,54 @@ func (c *clients) repeat(user string, count int, pause time.Duration, request ..
 	}
 }
 
-// send repeats a request of one statement if its connection is lost, as proxies and frameworks do.
+// send plays one request.
 func (c *clients) send(ctx context.Context, db *sql.DB, client int, request []string) (connected bool, err error) {
 	own := c.tokens.Add(1)
 	values := strings.NewReplacer("%d", strconv.Itoa(client), token, strconv.FormatInt(own, 10))
-	connected, err = sendOnce(ctx, db, values, request)
-	if len(request) == 1 && errors.Is(err, mysql.ErrInvalidConn) {
-		connected, err = sendOnce(ctx, db, values, request)
-	}
-	if err != nil {
-		c.failed.Store(own, true)
-	}
-	return connected, err
-}
-
-// sendOnce gives up a request at its first error. As careless applications do, it sends no ROLLBACK, and a pool
-// hands the connection to the very next request.
-func sendOnce(ctx context.Context, db *sql.DB, values *strings.Replacer, request []string) (connected bool, err error) {
 	conn, err := db.Conn(ctx)
 	if err != nil {
 		return false, err
 	}
-	defer func() { _ = conn.Close() }()
+	var end outcome
+	defer func() { _ = conn.Close(); c.ended.Store(own, end) }()
+	how := givesUp
+	if len(request) == 1 || slices.Contains(request, openCart) {
+		how = kindOf(own)
+	}
 	for _, statement := range request {
 		if thinks, err := time.ParseDuration(statement); err == nil {
 			time.Sleep(thinks)
-		} else if err := execute(ctx, conn, values, statement); err != nil {
-			dropIfNotReady(conn, err)
-			return true, err
+			continue
+		}
+		if how == noTransaction && (statement == "BEGIN" || statement == "COMMIT") {
+			continue
+		}
+		failure := execute(ctx, conn, values, statement)
+		if failure == nil {
+			continue
+		}
+		if end.err == nil {
+			end = outcome{failure, time.Now()}
+		}
+		dropIfNotReady(conn, failure)
+		if isLost(failure) && (how == reconnects || how == goesOnAlways) {
+			again, err := db.Conn(ctx)
+			if err != nil {
+				break
+			}
+			_, conn = conn.Close(), again
+			failure = execute(ctx, conn, values, statement)
+		}
+		if failure != nil && how != goesOnAlways {
+			break
 		}
 	}
-	return true, nil
+	return true, end.err
+}
+
+func isLost(err error) bool {
+	const killed = 1927
+	return errors.Is(err, mysql.ErrInvalidConn) || errors.Is(err, driver.ErrBadConn) || db.IsServerError(err, killed)
 }
 
 // execute prepares a statement that has a ?, with the client's number as its parameter.
@@ -182,7 +221,8 @@ func (c *clients) leak(count int, pause time.Duration) {
 		for i := 0; ctx.Err() == nil; i++ {
 			if conn, err := db.Conn(ctx); err == nil {
 				context.AfterFunc(ctx, func() { _ = conn.Close() })
-				_, _ = conn.ExecContext(ctx, "SET @tenant = 7") // behind ProxySQL, it then keeps its connection
+				_, _ = conn.ExecContext(ctx, "BEGIN") // behind ProxySQL, it then keeps its connection
+				_, _ = conn.ExecContext(ctx, "SELECT v FROM other")
 			}
 			if i >= count {
 				c.pause(pause)

@@ -3,6 +3,7 @@
 package faults
 
 import (
+	"cmp"
 	"flag"
 	"regexp"
 	"strings"
@@ -25,6 +26,7 @@ type person struct {
 
 	before    float64   // the highest share at which a step was confirmed
 	confirmed time.Time // when the last one was
+	firstStep time.Time
 	index     indexState
 }
 
@@ -78,6 +80,7 @@ func (p *person) act() (end string) {
 		p.press(screen, key)
 	case has("── Refused"), has("── Actions"): // the last, if the verdict has just changed
 		p.press(screen, "\x1b")
+	case has("reading the tables"):
 	case has("── Advice"), has("── Plan"):
 		if !has("ADD INDEX") || p.index == built {
 			return explained
@@ -119,6 +122,7 @@ func (p *person) confirm(screen string, title *regexp.Regexp, keys string) {
 		step = found[1]
 	}
 	p.tb.Logf("with %.0f %% of the checkouts: %s", 100*share, step)
+	p.firstStep = cmp.Or(p.firstStep, time.Now())
 	p.press(screen, keys)
 	p.did, p.before, p.confirmed = append(p.did, step), max(p.before, share), time.Now()
 	time.Sleep(time.Second) // else the same question would be answered again
@@ -150,6 +154,13 @@ func (p *person) cure(within time.Duration, served func() bool) (took time.Durat
 		}
 	}
 	return took, end
+}
+
+// finishIndex waits for the other nodes: clients are served once their own has the index.
+func (p *person) finishIndex() {
+	for end := time.Now().Add(time.Minute); p.index == building && time.Now().Before(end); time.Sleep(time.Second) {
+		p.act()
+	}
 }
 
 func (p *person) logTrail() {

@@ -10,6 +10,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -18,8 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit"
-	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
@@ -28,7 +29,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 )
 
-var behind = flag.String("behind", "", "play only overloads that have a cure, behind this: proxysql or haproxy")
+var behind = flag.String("behind", "", "play only overloads that have a cure, behind: proxysql, haproxy or none")
 
 // overload is an incident, and the shop in which it has to be cured.
 type overload struct {
@@ -36,7 +37,7 @@ type overload struct {
 	long                              bool // the statement is as an ORM writes it
 	full, starved, distant, colleague bool
 	oneAccount, balanced              bool
-	failsOver                         bool   // the kills must follow HAProxy to another node; no index is built
+	failsOver                         bool   // no index cures, and the kills must follow HAProxy to another node
 	sharedBy                          int    // one in so many checkouts sends the statement too; 0 if none does
 	pool                              int    // of ProxySQL, for each node; 0 without one
 	replication                       string // the cluster has a "replica", a "source", or neither
@@ -44,7 +45,9 @@ type overload struct {
 
 var (
 	// An index cures the storms.
-	storms = []string{"storm", "shapes", "prepared", "transactions", "rare in checkouts", "insert", "procedure"}
+	storms = []string{
+		"storm", "shapes", "prepared", "transactions", "rare in checkouts", "insert", "procedure", "written table",
+	}
 	// These harm only by keeping new clients out.
 	crowds = []string{"leak", "sale", "peak"}
 	// These must be left alone.
@@ -82,6 +85,8 @@ func drawOverload(t *testing.T, seed uint64) overload {
 		o.pool, incidents = pool, append(incidents, "hot call")
 	case "haproxy": // nothing cures a hot CALL there
 		o.balanced, incidents = true, append(incidents, "transactions")
+	case "none":
+		incidents = append(incidents, "transactions")
 	case "":
 		incidents = slices.Concat(incidents, ordinary, []string{"hot call", "runaway", "sale"})
 		o.full, o.starved, o.distant, o.balanced = oneIn(3), oneIn(5), oneIn(5), oneIn(2)
@@ -90,7 +95,7 @@ func drawOverload(t *testing.T, seed uint64) overload {
 			o.pool, o.balanced = pool, false
 		}
 	default:
-		t.Fatalf("want -behind proxysql or haproxy, got %q", *behind)
+		t.Fatalf("want -behind proxysql, haproxy or none, got %q", *behind)
 	}
 	o.incident = incidents[seed%uint64(len(incidents))] // so a batch has each of them
 	if o.incident == "rare in checkouts" {
@@ -289,11 +294,12 @@ func playOverload(t *testing.T, o overload) {
 	}
 	rootGotIn := knock(t, s.Node(1))
 	p := &person{tb: t, console: s.console(t, o.distant), share: s.share}
-	took, end := p.cure(o.curedWithin(), func() bool {
-		return s.share() >= curedShare && (p.index == built || !o.needsIndex())
+	took, end := p.cure(curedWithin, func() bool {
+		return s.share() >= curedShare && (p.index != noIndex || !o.needsIndex())
 	})
 	share, root := s.share(), rootGotIn()
-	s.checkOrders(t)
+	p.finishIndex()
+	s.checkOrders(t, p)
 	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
 		p.console.Shows("extra_port")
 		t.Skip("nobody can log in to the only node that is known, not even root")
@@ -317,7 +323,7 @@ func playOverload(t *testing.T, o overload) {
 	keepsKilling := strings.Contains(p.console.Text(), " left: ")
 	if o.failsOver && keepsKilling && share >= 0.5 {
 		s.failOver(t, share)
-		s.checkOrders(t)
+		s.checkOrders(t, p)
 	}
 	stillReplicates()
 }
@@ -331,16 +337,17 @@ func (s *shop) awaitHarm() float64 {
 	return s.share()
 }
 
-// needsIndex reports whether only the index counts as the cure. Without ProxySQL, nothing else lasts.
-func (o overload) needsIndex() bool {
-	return (o.pool == 0 || o.incident == "transactions") && !o.failsOver && slices.Contains(storms, o.incident)
-}
+// needsIndex reports whether only the index counts as the cure.
+func (o overload) needsIndex() bool { return !o.failsOver && slices.Contains(storms, o.incident) }
 
-func (o overload) curedWithin() time.Duration {
-	if o.pool > 0 || o.failsOver {
-		return time.Minute
+// curedWithin is when a round is given up. Its score is against the target.
+const curedWithin = 2 * time.Minute
+
+func (o overload) target() time.Duration {
+	if o.needsIndex() {
+		return 30 * time.Second
 	}
-	return 2 * time.Minute
+	return time.Minute
 }
 
 // score reports the share and the time. A round that is not cured has an endless time, whatever its last share.
@@ -353,28 +360,38 @@ func (o overload) score(t *testing.T, share float64, took time.Duration, end str
 	if end == cured {
 		seconds = took.Seconds()
 	}
-	testkit.AtMost(t, "seconds to the cure: "+o.kind(), seconds, o.curedWithin().Seconds())
+	testkit.AtMost(t, "seconds to the cure: "+o.kind(), seconds, o.target().Seconds())
 }
 
-// checkOrders fails for one half order, or one doubled write.
-func (s *shop) checkOrders(t *testing.T) {
-	count := func(query string) string { return actiontest.Scalar(t, s.Node(3), query) }
-	failed := []string{"0"} // a CALL that still runs is not half done
-	for own := range s.app.failed.Range {
-		failed = append(failed, fmt.Sprint(own))
+// checkOrders fails for one half order, or one doubled write, unless the overload alone has caused it.
+func (s *shop) checkOrders(t *testing.T, p *person) {
+	const lockTimeout, notReady = 1205, 1047
+	failsRequests := regexp.MustCompile("Kill |Divert |Fail | at once").MatchString(fmt.Sprint(p.did))
+	ended := map[int64]outcome{} // a request that still runs is not half done
+	for own, end := range s.app.ended.Range {
+		ended[own.(int64)] = end.(outcome)
 	}
 	time.Sleep(time.Second) // for the next BEGIN, and for the third node to apply what that commits
-	if half := count("SELECT COUNT(*) FROM app.carts WHERE paid = 0"); half != "0" {
-		t.Errorf("%s half transactions were committed", half)
+	rows, err := s.Node(3).DB().QueryContext(t.Context(), "SELECT ABS(token), SUM(token < 0), "+
+		"SUM(is_cart AND token > 0), SUM(NOT is_cart) FROM (SELECT token, 1 AS is_cart FROM app.carts "+
+		"UNION ALL SELECT token, 0 FROM app.payments) AS writes GROUP BY 1")
+	must(t, err)
+	defer func() { _ = rows.Close() }()
+	for rows.Next() {
+		var own, calls, carts, payments int64
+		must(t, rows.Scan(&own, &calls, &carts, &payments))
+		end, hasEnded := ended[own]
+		notOurs := end.err != nil && (p.firstStep.IsZero() || end.at.Before(p.firstStep)) ||
+			db.IsServerError(end.err, lockTimeout) || db.IsServerError(end.err, notReady)
+		switch {
+		case !hasEnded, notOurs, calls <= 1 && carts == 1 && payments == 1:
+		case calls == 0 && kindOf(own) == noTransaction && failsRequests:
+		default:
+			t.Errorf("a client of kind %d has committed %d starts of a CALL, %d carts and %d payments, after: %v",
+				kindOf(own)+1, calls, carts, payments, end.err)
+		}
 	}
-	if twice := count("SELECT COUNT(*) - COUNT(DISTINCT token) FROM app.carts"); twice != "0" {
-		t.Errorf("%s writes were committed twice", twice)
-	}
-	stopped := count("SELECT COUNT(*) FROM (SELECT 1 FROM app.carts WHERE ABS(token) IN (" +
-		strings.Join(failed, ",") + ") GROUP BY ABS(token) HAVING MAX(token) < 0) AS begun")
-	if stopped != "0" {
-		t.Errorf("%s CALLs were stopped halfway", stopped)
-	}
+	must(t, rows.Err())
 }
 
 // kind is the name under which the score of a round is listed.
@@ -400,6 +417,8 @@ func (o overload) judgeSteps(p *person, end string) {
 		p.tb.Errorf("want no step against ordinary load, got %s, and then %s", did, end)
 	case strings.Contains(did, "Limit "):
 		p.tb.Errorf("the limit of an account was proposed: %s", did)
+	case o.needsIndex() && (strings.Contains(did, "Kill ") || strings.Contains(did, "Divert ")):
+		p.tb.Errorf("a step that fails requests was proposed where an index cures: %s", did)
 	case calls && strings.Contains(did, "Kill "):
 		p.tb.Errorf("a kill inside a CALL was proposed: %s", did)
 	case calls && strings.Contains(did, " at once"):
@@ -424,6 +443,9 @@ func (s *shop) failOver(t *testing.T, before float64) {
 }
 
 func (o overload) statement(weight int) string {
+	if o.failsOver {
+		return strings.Replace(scan(weight), "customer IN", "ABS(customer) IN", 1)
+	}
 	if !o.long {
 		return scan(weight)
 	}
@@ -445,6 +467,9 @@ func (o overload) begin(s *shop) {
 		arrive(stormRate, strings.Replace(statement, "%d", "?", 1))
 	case "transactions":
 		arrive(stormRate, "BEGIN", openCart, statement, payCart, "COMMIT")
+	case "written table":
+		arrive(stormRate, "BEGIN", openCart, statement, "UPDATE orders SET email = '"+token+"' WHERE id = 9 + %d", payCart,
+			"COMMIT")
 	case "insert":
 		s.app.session("web", "CREATE TABLE invoices (token BIGINT PRIMARY KEY, orders INT)")
 		invoice := "INSERT INTO invoices " + strings.Replace(scan(s.weight), "SELECT", "SELECT "+token+",", 1)
@@ -470,8 +495,8 @@ func (o overload) begin(s *shop) {
 
 // procedure creates one that commits a write, and then has a statement in a transaction. It returns the CALL.
 func (s *shop) procedure(statement string) string {
-	s.app.session("web", "CREATE PROCEDURE reserve(t BIGINT) BEGIN INSERT INTO carts (token, paid) VALUES (-t, 1); "+
-		"START TRANSACTION; "+strings.Replace(openCart, token, "t", 1)+"; "+statement+"; "+payCart+"; COMMIT; END")
+	s.app.session("web", "CREATE PROCEDURE reserve(t BIGINT) BEGIN INSERT INTO carts (token) VALUES (-t); "+
+		"START TRANSACTION; "+strings.ReplaceAll(openCart+"; "+statement+"; "+payCart, token, "t")+"; COMMIT; END")
 	return "CALL reserve(" + token + ")"
 }
 

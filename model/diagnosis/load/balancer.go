@@ -109,9 +109,6 @@ func fullPool(v *rule.View, b *model.Balancer, q *model.Queue, busiest *model.Ba
 	return f
 }
 
-const openTransactionsAdvice = "Find these transactions in Queries. Their clients have to commit or roll back, " +
-	"also after an error such as that of a query rule."
-
 const poolPeakAdvice = "The connections are in use, as at a peak of traffic. Spread the clients over more nodes."
 
 // blameOccupants names what has the connections, and offers what frees them.
@@ -120,10 +117,6 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *model.Queu
 	occupants := ""
 	many := func(connections int) bool { return 4*int64(connections) >= q.Limit }
 	switch idle, running := q.Idle, q.Running; {
-	case q.InTransaction > max(idle.Count, running.Count) && many(q.InTransaction):
-		f.Title += fmt.Sprintf(", %d by idle sessions with an open transaction", q.InTransaction)
-		step.Set(f, append(step.Harmless(openTransactionsAdvice), advice...))
-		return
 	case idle.Count > running.Count && many(idle.Count):
 		whose := fmt.Sprintf("%d of %s", idle.Count, mark.User(idle.User))
 		f.Evidence = append(f.Evidence, rule.Fact("", "idle connections", whose))

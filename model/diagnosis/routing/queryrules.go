@@ -109,7 +109,7 @@ func describeRule(r model.QueryRule) string {
 // offerQueryRule takes the place of kills where the statement comes through ProxySQL. There, a client whose statement
 // is killed keeps its connection, so kills can fill the pool.
 func (f *front) offerQueryRule(x *model.Finding) {
-	const text = "To relieve the node now, have ProxySQL hold the statement back with a query rule. Then find its index."
+	const text = "If the statement lacks an index, add it. Otherwise have ProxySQL hold it back with a query rule."
 	aboutStatement := x.Action == model.StopStatement || x.Action == model.FindIndex
 	if !aboutStatement || !slices.ContainsFunc(x.Nodes, f.isBehindProxySQL) {
 		return

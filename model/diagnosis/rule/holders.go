@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,8 +27,9 @@ type turn struct {
 
 // holders are the last turns on a node.
 type holders struct {
-	turns   []turn   // the oldest first
-	waiting []uint64 // behind the last
+	turns   []turn        // the oldest first
+	waiting []uint64      // behind the last
+	waiter  model.Process // one of those
 }
 
 func (h *holders) update(n *model.Node, now time.Time) {
@@ -36,10 +38,11 @@ func (h *holders) update(n *model.Node, now time.Time) {
 	if n.Status().RowLockWaits.V == 0 {
 		return
 	}
-	holder, waiting := mainHolder(n)
-	if holder == nil {
+	holder, waiter, waiting := mainHolder(n)
+	if holder == nil || waiter == nil {
 		return
 	}
+	h.waiter = *waiter
 	last := len(h.turns) - 1
 	goesOn := last >= 0 && now.Sub(h.turns[last].last) <= longestGap
 	if !goesOn || h.turns[last].thread != holder.ID {
@@ -55,17 +58,17 @@ func (h *holders) update(n *model.Node, now time.Time) {
 }
 
 // mainHolder returns the transaction that holds up the most others and does not wait itself, or nil.
-func mainHolder(n *model.Node) (holder *threads.Thread, waiting []uint64) {
+func mainHolder(n *model.Node) (holder *threads.Thread, waiter *model.Process, waiting []uint64) {
 	all := threads.Of(n)
 	for i := range all {
 		switch t := &all[i]; {
 		case t.Wait != nil:
-			waiting = append(waiting, t.ID)
+			waiter, waiting = cmp.Or(waiter, t.Process), append(waiting, t.ID)
 		case t.Trx != nil && t.Blocks > 0 && (holder == nil || t.Blocks > holder.Blocks):
 			holder = t
 		}
 	}
-	return holder, waiting
+	return holder, waiter, waiting
 }
 
 // isQueue reports whether the holder has come up through the queue, and is no slower than those before it.
@@ -85,7 +88,8 @@ func (t *turn) isJobAgain(earlier []turn) bool {
 // WeighKill changes a finding that offers to close the holder of a row. In a queue, that would fail one request and
 // move the queue on by one. A job that returns needs more than one kill.
 func (v *View) WeighKill(n *model.Node, f *model.Finding) {
-	turns := v.Past.Node(n.ID).holders.turns
+	h := &v.Past.Node(n.ID).holders
+	turns := h.turns
 	if f.Action != KillConnection || len(turns) == 0 || turns[len(turns)-1].thread != f.Thread {
 		return
 	}
@@ -96,7 +100,7 @@ func (v *View) WeighKill(n *model.Node, f *model.Finding) {
 		f.Action, f.Thread = "", 0
 		f.Title += "; the clients of " + mark.User(t.user) + " hold it in turn"
 		step.Set(f, harmless)
-		DeclineKills(f, ShortenTheHold)
+		DeclineKills(f, shortenTheHold(&h.waiter))
 	case t.isJobAgain(earlier):
 		f.Action, f.Thread = model.StopStatement, 0
 		f.Blame.Form, f.Blame.User, f.Blame.Holders = t.form, t.user, true
@@ -105,7 +109,3 @@ func (v *View) WeighKill(n *model.Node, f *model.Finding) {
 		step.Set(f, append(harmless, step.On(model.EffectKill, text, n.ID)))
 	}
 }
-
-// ShortenTheHold is all that helps a queue for a row.
-const ShortenTheHold = "Have the application change that row last, and commit at once. " +
-	"A kill only fails one request, and the next client takes its place."

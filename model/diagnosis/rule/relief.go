@@ -15,11 +15,11 @@ import (
 
 // This file decides whether kills would help the other clients of an overloaded node, and says so in a finding.
 
-// OfferKills puts the kill of a statement first in a finding's advice, or its index where kills could have work done
-// twice.
+// OfferKills puts the index or the kill of a statement first in a finding's advice, or only its index where kills could
+// have work done twice.
 func OfferKills(f *model.Finding, n *model.Node, form string) {
 	const (
-		kill   = "To relieve the node now, kill the statement, and keep killing it if it comes back."
+		kill   = "If the statement lacks an index, add it: that fails no request. Otherwise kill the statement."
 		inCall = "Find the index that the statement lacks. Do not kill it: it may run inside a stored procedure, " +
 			"so a kill can leave half of the work done, or have it done twice."
 		writes = "Find the index that the statement lacks. Do not keep killing it: a write that is killed as it " +
@@ -67,16 +67,23 @@ func DeclineKills(f *model.Finding, helps string) {
 	step.Set(f, append(step.Harmless(helps), step.Of(f)...))
 }
 
-// OfferForHotRow names the account of a queue for a row that moves. Only ProxySQL can keep such a statement away from
+// OfferForHotRow names the row and the account of a queue that moves. Only ProxySQL can keep such a statement away from
 // the other clients, and no index helps.
 func (v *View) OfferForHotRow(f *model.Finding, n *model.Node, q *Queue) {
 	f.Evidence = append(f.Evidence, Reported(n, "waits for the row", DraftThread(&q.Example)))
+	f.Title += ", by " + mark.User(q.Example.User)
 	if slices.ContainsFunc(v.Balancers, func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }) {
+		step.Set(f, append(step.Harmless(shortenTheHold(&q.Example)), step.Of(f)...))
 		OfferKills(f, n, sqltext.Normalise(q.Example.Query))
 		return
 	}
-	f.Title += ", by " + mark.User(q.Example.User)
-	DeclineKills(f, ShortenTheHold)
+	DeclineKills(f, shortenTheHold(&q.Example))
+}
+
+// shortenTheHold is all that helps a queue for a row. The values of a waiting statement name that row.
+func shortenTheHold(waiter *model.Process) string {
+	return "Have the application change this row last, and commit at once: " +
+		mark.Statement(model.Printable(waiter.Query, 200)) + ". A kill only fails one request, and the next takes its place."
 }
 
 // IsCostly reports whether the statements that keep a node's cores busy are at fault, and not just their number: they
