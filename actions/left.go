@@ -1,6 +1,10 @@
 package actions
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/collector/host"
+)
 
 // This file lists what the steps of a procedure leave for a person to do afterwards.
 
@@ -8,6 +12,9 @@ import "slices"
 type LeftItem struct {
 	Parts []string
 	Text  string
+	// Commands may be needed later, on the host of the node with this name.
+	Commands []host.ShellStep
+	Node     string
 }
 
 func (item LeftItem) has(parts []string) bool {

@@ -46,7 +46,8 @@ type AtOnce struct {
 // Forecast times a read of the table, and looks for what is in the way. The copies must be Known.
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
-	j, err := Judge(ctx, r, f.script()[0], ddlimpact.Options{Private: true})
+	present := r.Latest().Only(func(n *model.Node) bool { return !IsAbsent(n) })
+	j, err := Judge(ctx, r, f.script()[0], ddlimpact.Options{Private: true, Snapshot: present})
 	f.Called, f.use = all.mayBeCalled(ctx, r, change.Table), all.useOf(ctx, r, change.Table)
 	if err != nil {
 		f.notes = []ddlimpact.Note{{Verdict: ddlimpact.Unknown, Text: model.Printable(err.Error(), 300)}}

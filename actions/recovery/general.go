@@ -171,6 +171,7 @@ func healthy(w *world) *steps.Move {
 			"Look for them in backups, and in the binary logs of the nodes that had them.")
 	}
 	m.Means = strings.Join(means, " ")
+	m.ByHand = append(m.ByHand, commandsOf(w.left)...)
 	return m
 }
 

@@ -162,6 +162,15 @@ func (n *node) countedWrites() string {
 	return text
 }
 
+func commandsOf(left actions.LeftList) (all []steps.ManualCommand) {
+	for _, item := range left {
+		for _, c := range item.Commands {
+			all = append(all, steps.ManualCommand{Node: item.Node, Line: c.Line, Why: c.Why, Optional: true})
+		}
+	}
+	return all
+}
+
 // leftToDo lists what this recovery has left, and the copies of earlier ones, which take room until they are removed.
 func (ms members) leftToDo(own actions.LeftList) (all []string) {
 	for _, item := range own {

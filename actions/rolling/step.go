@@ -187,6 +187,8 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 			t.State, t.Text = steps.FinishedAtCost, "back with its old file"
 		case m.Code == codeReverted && done < 0:
 			t.Text = "not touched"
+		case done >= 0 && o.Index != nil && member.in(s) != nil && alter.IsAbsent(member.in(s)):
+			t.State, t.Text = steps.Finished, "down: gets it when it rejoins"
 		case done >= 0 && o.Index != nil && m.Node != member.Name:
 			t.State, t.Text = steps.Finished, "done"
 		case done >= 0 && o.Index == nil:

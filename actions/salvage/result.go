@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -118,6 +119,10 @@ func (r *Result) Report(width int) string {
 		say("No lost row matches " + humanize.Some(unmatched) + ". Write a value without quotes, and in its exact case.")
 	}
 	say(r.advice(causes, transactions)...)
+	if transactions > 0 && !r.Private { // on one line, to be copied
+		say("Then, to restore, run this with a Synced node as the server:")
+		out.WriteString("  " + model.Printable("mariadb --binary-mode < "+quote.Shell(r.path("restore.sql")), 0) + "\n")
+	}
 	return out.String()
 }
 

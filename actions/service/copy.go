@@ -44,7 +44,10 @@ var copyTask = func() task {
 			}
 		}
 		text := humanize.Join(w.copyText(true), w.ownTables())
-		w.leave(actions.LeftItem{Parts: []string{w.node.ID + w.copyPath()}, Text: text})
+		w.leave(actions.LeftItem{
+			Parts: []string{w.node.ID + w.copyPath()}, Text: text, Node: w.node.Name,
+			Commands: w.state().HowToRead(&w.facts, w.copyPath()),
+		})
 		return nil
 	}
 	t.cancellable = true
@@ -100,10 +103,6 @@ func (c *hostCase) copyText(exists bool) string {
 	text := fmt.Sprintf(words, c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
 	if data.Moved() { // what is left says nothing about the size
 		text = "The data of " + c.node.Name + " is kept in " + place + ". Remove it later with rm -r."
-	}
-	if (c.subject.moves && exists) || data.Moved() {
-		text += " To get the old data back, as after a failed start, stop the server and replace the files in " +
-			data.Dir + " with those of the copy."
 	}
 	return text
 }

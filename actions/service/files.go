@@ -54,7 +54,6 @@ var fileRows = []*hostRow{
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks,
 		tasks: []task{securing(moveStateTask), removeCacheTask, startBlank}, describe: describeSST,
 		verify: "grastate.dat must be gone. " + verifyJoin,
-		undo:   "Until the server is started, you can rename grastate.dat back by hand.",
 	},
 	{
 		replaces: true, copies: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy",
@@ -67,7 +66,6 @@ var fileRows = []*hostRow{
 			describeSST(c, p)
 		},
 		verify: "The copy is compared with the original. " + verifyJoin,
-		undo:   "Stop the server, and put the copy back by hand.",
 	},
 	{
 		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files",

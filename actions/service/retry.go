@@ -160,20 +160,3 @@ func whyStuck(s *model.Snapshot, id string) string {
 	}
 	return humanize.Join(n.Name+" cannot join.", actions.AttemptOf(n, o).String())
 }
-
-// reportStuck says so when the server cannot join, until ctx ends. The command that starts it may wait for many minutes.
-func (w *hostWork) reportStuck(ctx context.Context) {
-	var told string
-	for {
-		s, news := w.run.Runner.Observed()
-		if why := whyStuck(s, w.node.ID); why != told && why != "" {
-			told = why
-			w.run.Publish(actions.Progress{Step: w.step, Stage: actions.Running, Text: why})
-		}
-		select {
-		case <-news:
-		case <-ctx.Done():
-			return
-		}
-	}
-}

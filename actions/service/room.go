@@ -2,8 +2,12 @@ package service
 
 import (
 	"fmt"
+	"maps"
+	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -42,7 +46,7 @@ func roomForCopy(c *hostCase) actions.Check {
 	if !known || !data.Known() {
 		return actions.Unproven(text, "the size of the data is unknown: "+data.Unknown).RefusedAs("size-unknown")
 	}
-	if fault := data.Value.CopyFault; fault != "" {
+	if fault := data.Value.CopyFault(); fault != "" {
 		return actions.Require(false, text, fault).RefusedAs("no-room-for-copy")
 	}
 	if data.Value.Reusable != "" {
@@ -56,7 +60,24 @@ func roomForCopy(c *hostCase) actions.Check {
 		need += growth
 		found += ", and the SST brings " + humanize.Bytes(growth) + " more than it replaces"
 	}
-	return actions.Require(free >= preflight.WithMargin(need), text, found).RefusedAs("no-room-for-copy")
+	if free >= preflight.WithMargin(need) {
+		return actions.Require(true, text, found)
+	}
+	return actions.Require(false, text, found+earlierCopies(&data.Value, c.reading().At)).RefusedAs("no-room-for-copy")
+}
+
+// earlierCopies names those whose removal would make room, the oldest first.
+func earlierCopies(data *host.Data, now time.Time) string {
+	var all []string
+	dirs := slices.Sorted(maps.Keys(data.CopySizes))
+	for _, dir := range dirs {
+		age := humanize.Span(now.Sub(host.CopiedAt(dir)))
+		all = append(all, fmt.Sprintf("%s (%s, %s old)", dir, humanize.Bytes(data.CopySizes[dir]), age))
+	}
+	if all == nil {
+		return ""
+	}
+	return ". Earlier copies take room: " + humanize.Some(all) + ". If nobody needs the oldest, run rm -r " + dirs[0]
 }
 
 // growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy.

@@ -141,7 +141,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 			return w.outcome(err)
 		}
 	}
-	subject.begin(r.Runner.Options.Clock())
+	subject.begin(r.Runner.Options.Clock(), row.tasks[step].joins && groupBeside(c.Snapshot, c.node.ID) == groupServes)
 	r.Runner.TrackReadings(subject.order.Node, subject)
 	err = w.runTask(ctx, &row.tasks[step])
 	out := w.outcome(err)
@@ -157,10 +157,11 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	return out
 }
 
-func (h *hostSubject) begin(now time.Time) {
+func (h *hostSubject) begin(now time.Time, joinsGroup bool) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	h.begun, h.startedAt, h.failure, h.mayStillRun, h.output = true, now, "", false, nil
+	h.joinsGroup = joinsGroup
 }
 
 // runTask runs a task, interrupting a cancellable one when the run is cancelled.
@@ -173,7 +174,7 @@ func (w *hostWork) runTask(ctx context.Context, t *task) error {
 	defer reporting.Wait()
 	defer cancel()
 	if t.starts {
-		reporting.Go(func() { w.reportStuck(ctx) })
+		reporting.Go(func() { w.watchStart(ctx, cancel) })
 	}
 	safe.Go(func() {
 		select {

@@ -117,6 +117,7 @@ type hostSubject struct {
 	readings    map[string]*inventory.Reading // the newest, by node
 	initial     *inventory.Reading            // of the node, when the plan was first made
 	begun       bool                          // a task has started
+	joinsGroup  bool                          // that task has started the server to join a Primary Component
 	startedAt   time.Time                     // when the last command started
 	failure     string                        // the last command's error
 	mayStillRun bool                          // despite that error

@@ -30,8 +30,7 @@ func (s *State) PreparedForSST() (last time.Time) {
 		return time.Time{}
 	}
 	for _, name := range append(slices.Clip(s.SetAside), s.Data.Value.MovePlan.Resumes) {
-		_, stamp, _ := strings.CutLast(name, copyMark)
-		if at, err := time.Parse(stampLayout, stamp); err == nil && at.After(last) {
+		if at := CopiedAt(name); at.After(last) {
 			last = at
 		}
 	}
@@ -116,6 +115,31 @@ func (r *Reader) newestCopyWith(d *Data, files Listing) string {
 		return ""
 	}
 	return newest
+}
+
+// copiesInTheWay measures the earlier copies if room may be short. It leaves out one that has the only data of its node.
+func (r *Reader) copiesInTheWay(d *Data) map[string]int64 {
+	const ample = 3 // times the data, since a donor may have more
+	if d.Size >= 0 && d.ParentDisk.Free > ample*(d.Size+d.ElsewhereSize)+1<<30 {
+		return nil
+	}
+	sizes := map[string]int64{}
+	for _, dir := range d.Copies {
+		if kept := strings.TrimSuffix(dir, ElsewhereSuffix); kept == d.MovePlan.Resumes || kept == d.Reusable {
+			continue
+		}
+		if size, err := r.Size(dir); err == nil && dirForm.MatchString(dir) {
+			sizes[dir] = size
+		}
+	}
+	return sizes
+}
+
+// CopiedAt returns when a copy was begun, or the zero time for any other name.
+func CopiedAt(dir string) time.Time {
+	_, stamp, _ := strings.CutLast(strings.TrimSuffix(dir, ElsewhereSuffix), copyMark)
+	at, _ := time.Parse(stampLayout, stamp)
+	return at
 }
 
 // parseCopy reads the command line of a process that makes a copy. That goes on when the console that has begun it

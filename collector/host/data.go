@@ -21,14 +21,14 @@ type Data struct {
 	Size int64 `json:"size"`
 	// ParentDisk is the file system of Parent.
 	ParentDisk Disk `json:"beside"`
-	// CopyFault says why Facts.CopyDir cannot take a copy, or is "".
-	CopyFault string `json:"-"`
 	// Outside lists links to data elsewhere.
 	Outside []string `json:"outside,omitempty"`
 	// Container is the name of the node's container if the parent directory is in none of its volumes.
 	Container string `json:"container,omitempty"`
 	// Copies are those beside the directory, the oldest first. Some may be incomplete.
 	Copies []string `json:"copies,omitempty"`
+	// CopySizes has the bytes of those that are in the way of a new one.
+	CopySizes map[string]int64 `json:"-"`
 
 	// Elsewhere lists the logs and tables outside the directory, which a copy takes along.
 	Elsewhere     []string `json:"elsewhere,omitempty"`
@@ -47,7 +47,12 @@ type Data struct {
 
 	stopped bool   // the server, at the last inspection
 	copyDir string // without symbolic links; "" for the parent directory
+	// Why Facts.CopyDir cannot take a copy, why the SST would delete one, and why none could be proved whole.
+	unfit, exposed, unlisted string
 }
+
+// CopyFault says why no copy can be made that is safe and known to be whole, or returns "".
+func (d *Data) CopyFault() string { return cmp.Or(d.unfit, d.exposed, d.unlisted) }
 
 // Parent returns the directory that takes copies: the parent of the data directory, unless another one was named.
 func (d *Data) Parent() string { return cmp.Or(d.copyDir, path.Dir(d.Dir)) }
@@ -69,7 +74,7 @@ func (r *Reader) copyDir(data string) (dir, fault string) {
 		return "", r.facts.CopyDir + " is not a directory that can be read: " + err.Error()
 	case !dirForm.MatchString(r.facts.CopyDir) || !dirForm.MatchString(dir):
 		return "", quote.Shell(r.facts.CopyDir) + " is not a plain absolute path"
-	case strings.HasPrefix(dir+"/", data+"/"):
+	case isBelow(dir, data):
 		return "", dir + " is in the data directory, which an SST empties"
 	}
 	return dir, ""
@@ -81,24 +86,28 @@ func (r *Reader) survey(s *State) {
 		return
 	}
 	d, stopped := &s.Data.Value, s.Server.Known() && !s.Server.Value.Running
-	justStopped := stopped && !d.stopped
+	justStopped := stopped && (!d.stopped || d.unlisted != "")
 	if d.stopped = stopped; s.Data.Known() && (justStopped || r.facts.CachedData == nil) {
 		r.addElsewhere(s)
+		d.exposed = r.whyExposed(s)
 	}
 	if !justStopped {
 		return
 	}
-	d.Reusable, d.Unreplicated, d.MovePlan = "", nil, MovePlan{}
+	d.Reusable, d.Unreplicated, d.MovePlan, d.unlisted = "", nil, MovePlan{}, ""
 	if !s.Data.Known() {
 		return
 	}
-	if files, err := r.ListData(d.Dir); err == nil {
-		d.Reusable, d.Unreplicated = r.newestCopyWith(d, files), files.unreplicated()
-		d.MovePlan = r.planMove(s, files)
+	files, err := r.ListData(d.Dir)
+	if err != nil {
+		d.unlisted = "a copy could not be proved whole, since the files cannot be listed: " + err.Error()
+		return
 	}
-	if d.MovePlan.complete {
+	d.Reusable, d.Unreplicated = r.newestCopyWith(d, files), files.unreplicated()
+	if d.MovePlan = r.planMove(s, files); d.MovePlan.complete {
 		d.Reusable = d.MovePlan.Resumes
 	}
+	d.CopySizes = r.copiesInTheWay(d)
 }
 
 func (r *Reader) data(dir Part[DataDir]) Part[Data] {
@@ -113,7 +122,7 @@ func (r *Reader) data(dir Part[DataDir]) Part[Data] {
 	if why := UnsafeDir(d.Dir); why != "" {
 		return unknown[Data](why)
 	}
-	d.copyDir, d.CopyFault = r.copyDir(d.Dir)
+	d.copyDir, d.unfit = r.copyDir(d.Dir)
 	copies, _, _ := r.copies(d.copyStem()) // without the list, a new copy is made
 	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
 		d = *before

@@ -55,9 +55,8 @@ func (s *State) notInside(paths []string) (outside []string) {
 			file = path.Join(dir, file)
 		}
 		file = path.Clean(file)
-		below := func(parent string) bool { return strings.HasPrefix(file+"/", parent+"/") }
 		isCopyOrParent := strings.HasPrefix(file, dir+copyMark) || strings.HasPrefix(dir, file+"/")
-		if !below(dir) && !below(s.DataDir.Value.Path) && !isCopyOrParent {
+		if !isBelow(file, dir) && !isBelow(file, s.DataDir.Value.Path) && !isCopyOrParent {
 			outside = append(outside, file)
 		}
 	}

@@ -252,7 +252,9 @@ func (r *Reader) options() Part[Options] {
 	if err != nil {
 		return unknownErr[Options](err)
 	}
-	return known(Options{Values: ParseOptions(text), Source: source, All: fileOptionsOf(text, source)})
+	return known(Options{
+		Values: ParseOptions(text), Source: source, All: fileOptionsOf(text, source), decoders: decodersOf(text),
+	})
 }
 
 // printOptions returns the output and the command line of the first option reader that exists.

@@ -50,6 +50,8 @@ func (s *State) mayMove(files Listing) bool {
 	switch {
 	case s.Flavour != model.FlavourMariaDB, s.Unit.Value.Contained: // their scripts may initialise a new database
 		return false
+	case !s.sstEffects().bringsFiles:
+		return false
 	case d.ParentDisk.mount == "", d.ParentDisk.mount != s.Disk.Value.mount:
 		return false
 	case len(d.Outside) > 0, len(d.Missed) > 0:

@@ -19,6 +19,8 @@ type Options struct {
 	Values map[string]string `json:"values"` // by name with underscores; only those of optionNames
 	Source string            `json:"source"` // the command that read them
 	All    FileOptions       `json:"-"`
+
+	decoders decoders
 }
 
 // optionNames lists the options to keep; others may contain passwords.

@@ -1,7 +1,6 @@
 package operations
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -65,9 +64,6 @@ func (c *Change) finishCopy(r *target) error {
 		return c.badCopy(r, "copy-owner", fmt.Sprintf("%s belongs to %s, its copy to %s", c.dir, was, now))
 	}
 	files, err := r.ListData(c.dir)
-	if err != nil && len(c.elsewhere) == 0 { // under older rules of sudo, or without GNU find
-		return c.compareUsage(r)
-	}
 	if err != nil {
 		return c.badCopy(r, "size-unknown", "it cannot be compared: "+err.Error())
 	}
@@ -95,18 +91,4 @@ func (c *Change) linkCopyDir(r *target) {
 func (c *Change) badCopy(r *target, code, text string) error {
 	text += "; do not rely on the copy"
 	return &transport.Error{Host: r.host, Kind: transport.Failed, Code: code, Command: c.Line(), Begun: true, Text: text}
-}
-
-// compareUsage can reject a good copy: on XFS, a copy does not take the space that is only reserved for the original.
-func (c *Change) compareUsage(r *target) error {
-	whole, err := r.Size(c.dir)
-	got, copyErr := r.Size(c.creates)
-	if err = cmp.Or(err, copyErr); err != nil {
-		return c.badCopy(r, "size-unknown", "its size cannot be compared: "+err.Error())
-	}
-	if got < whole/10*9 {
-		return c.badCopy(r, "copy-incomplete", fmt.Sprintf("%s takes %d KiB, its copy %d, and their files cannot be "+
-			"compared one by one (galeratop doctor --details says why)", c.dir, whole>>10, got>>10))
-	}
-	return nil
 }

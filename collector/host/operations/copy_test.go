@@ -149,7 +149,7 @@ func TestACopyGoesToTheDirectoryThatIsNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		data := state.Data.Value
-		if (data.CopyFault == "") != fit || (fit && filepath.Dir(data.CopyPath(aStamp)) != dir) {
+		if (data.CopyFault() == "") != fit || (fit && filepath.Dir(data.CopyPath(aStamp)) != dir) {
 			t.Errorf("%s: %+v", dir, data)
 		}
 	}
@@ -171,5 +171,20 @@ func TestACopyInAnotherDirectoryIsListedUntilItIsRemoved(t *testing.T) {
 	}
 	if kept, err = host.KeptCopies(t.Context(), d.way(), "localhost", d.facts()); err != nil || len(kept) != 0 {
 		t.Errorf("want no copy, got %q, %v", kept, err)
+	}
+}
+
+func TestNoCopyGoesWhereTheSSTDeletesIt(t *testing.T) {
+	for method, isRefused := range map[string]bool{"mariabackup": true, "our_script": true, "mysqldump": false} {
+		d := newListedDisk(t)
+		redo := filepath.Dir(d.put("../redo/ib_logfile0", "r"))
+		d.copyDir = filepath.Dir(d.put("../redo/copies/other", "o"))
+		if err := os.Symlink(redo, redo+"-link"); err != nil {
+			t.Fatal(err)
+		}
+		d.options = "--wsrep-sst-method=" + method + "\n--innodb-log-group-home-dir=" + redo + "-link\n"
+		if fault := d.look().Data.Value.CopyFault(); (fault != "") != isRefused {
+			t.Errorf("%s: the fault is %q", method, fault)
+		}
 	}
 }

@@ -140,6 +140,7 @@ func TestSomeLayoutsAreOnlyCopied(t *testing.T) {
 		"redo logs elsewhere": func(d *disk) {
 			d.options = "--innodb-log-group-home-dir=" + filepath.Dir(d.put("../redo/ib_logfile0", "r")) + "\n"
 		},
+		"an SST by mysqldump": func(d *disk) { d.options = "--wsrep-sst-method=mysqldump\n" },
 		"undo logs below":     func(d *disk) { d.put("undo/undo002", "u") },
 		"a tablespace's name": func(d *disk) { d.options = "--innodb-data-file-path=system:12M:autoextend\n" },
 		"a table elsewhere":   func(d *disk) { d.put("app/u.isl", d.put("../fast/u.ibd", "u")) },

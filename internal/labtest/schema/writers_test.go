@@ -69,3 +69,23 @@ func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
 		labtest.AllSynced(t, c)
 	}
 }
+
+func TestAnIndexDoesNotWaitForADeadNodeWhichGetsItLater(t *testing.T) {
+	c := labtest.PatientCluster(t)
+	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
+		"CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
+		"INSERT INTO shop.jobs SELECT seq, seq, seq FROM shop.seq_1_to_2000")
+	labtest.Checksums(t, c, "shop.jobs")
+	cluster.Must(t, c.Node(3).Stop(t.Context()))
+	for column, answers := range map[string][]string{"a": {"shop", "q"}, "b": {"node-by-node", "shop", "q"}} {
+		add := cli.AlterOptions{Statement: "CREATE INDEX by_" + column + " ON shop.jobs (" + column + ")"}
+		cluster.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", add, &program.Typist{Answers: answers}))
+	}
+	cluster.Must(t, c.Node(3).Start(t.Context()))
+	labtest.AllSynced(t, c)
+	for _, index := range []string{"by_a", "by_b"} {
+		if has, way := nodesWith(t, c, "shop.jobs", index), c.Node(3).Transfer(); has != "db1 db2 db3" || way != "IST" {
+			t.Errorf("after an %s, %s is on %q", way, index, has)
+		}
+	}
+}

@@ -55,7 +55,7 @@ func (p *page) move(m *steps.Move) string {
 			label = "  if needed"
 		}
 		p.part(label, "on "+c.Node+":")
-		p.line("             " + model.Printable(c.Line, 500))
+		p.line("             " + model.Printable(c.Line, 0))
 		p.part("", c.Why)
 	}
 	p.alternative(m)
