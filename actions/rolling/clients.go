@@ -101,7 +101,7 @@ func (t *progress) giveBack() *Move {
 
 // planTraffic plans a drain or an undrain, with what the operator has declared.
 func (t *progress) planTraffic(id string, o traffic.Order) *actions.Plan {
-	o.Wait = t.order.Drain
+	o.Wait, o.Patient = t.order.Drain, t.order.Index != nil
 	return t.declare(nodes.PlanTraffic(t.Snapshot, t.Session, id, o))
 }
 
@@ -192,8 +192,11 @@ func describeDrain(out *steps.Move, s *model.Snapshot, o *Order) {
 	for i := range s.Balancers {
 		names[i] = s.Balancers[i].Name
 	}
-	out.Lost = append(out.Lost, "Clients get "+wait+" to leave a drained node, and as long to return to it. "+
-		"Then their connections are closed.")
+	closes := "Then their connections are closed."
+	if o.Index != nil {
+		closes = "Then their connections are closed, unless slow transactions with changed rows still run."
+	}
+	out.Lost = append(out.Lost, "Clients get "+wait+" to leave a drained node, and as long to return to it. "+closes)
 	out.Will = append(out.Will, "Each node is taken out at "+humanize.And(names)+" until it has caught up. "+
 		"A node that was out before stays out.")
 	for _, n := range s.Members().Nodes {

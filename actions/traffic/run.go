@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/threads"
 )
 
 const (
@@ -81,6 +82,9 @@ func (x *execution) runCutRest(ctx context.Context) actions.Outcome {
 	}
 	x.say("The clients of " + x.name + " get time to leave.")
 	left, failed := x.await(ctx, x.changed.Add(x.Wait), x.emptied)
+	if failed == nil && !left && x.Patient {
+		failed = x.awaitTransactions(ctx)
+	}
 	if b := x.balancer(x.step.Balancer); failed == nil && (!left || balancer.EndsDrainWithCut(b.Kind)) {
 		if failed = x.apply(ctx, x.step, balancer.Cut); failed == nil {
 			return x.awaitCut(ctx)
@@ -90,6 +94,30 @@ func (x *execution) runCutRest(ctx context.Context) actions.Outcome {
 		return *failed
 	}
 	return done("No clients are left on " + x.name + ", so nothing had to be sent.")
+}
+
+// awaitTransactions waits until a cut would hit no slow transaction. A driver that reconnects would send the rest of it
+// on a new connection, and commit that alone.
+func (x *execution) awaitTransactions(ctx context.Context) *actions.Outcome {
+	const limit = 10 * time.Minute
+	isSlow := func(t threads.Thread) bool {
+		return !t.System() && t.Active() && t.Time >= time.Second && t.Changed().Or(1) > 0
+	}
+	isCalm := func() bool {
+		n := x.run.Runner.Latest().Node(x.Node)
+		return n == nil || !n.Up() || x.emptied() || !slices.ContainsFunc(threads.Of(n), isSlow)
+	}
+	if isCalm() {
+		return nil
+	}
+	text := "The connections to " + x.name + " stay open, since closing them could commit half of their transactions. " +
+		"Have the application reconnect, as by a graceful reload."
+	x.say(text)
+	ok, failed := x.await(ctx, time.Now().Add(limit), isCalm)
+	if !ok && failed == nil {
+		return &actions.Outcome{Stage: actions.NotYet, Code: CodeFailed, Text: text}
+	}
+	return failed
 }
 
 func (x *execution) emptied() bool {

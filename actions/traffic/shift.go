@@ -31,6 +31,8 @@ type Order struct {
 	Node string        // ID
 	Part string        // see actions.Plan
 	Wait time.Duration // until the clients that stay are cut; 0: DefaultWait
+	// Patient puts that off for as long as slow transactions with changed rows run on the node.
+	Patient bool
 	// GivenUp means that whatever is written on the node will be lost, so it goes even if it is the last.
 	GivenUp bool
 	// Limited restricts a return to Places. Otherwise it ends whatever a person has ordered.
