@@ -47,7 +47,11 @@ type AtOnce struct {
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
 	present := r.Latest().Only(func(n *model.Node) bool { return !IsAbsent(n) })
-	j, err := Judge(ctx, r, f.script()[0], ddlimpact.Options{Private: true, Snapshot: present})
+	sql := f.script()[0]
+	if !f.halfDone() { // the cost is the same, but for a hidden index Judge would spend seconds on advising a tool
+		sql = f.statement(false)
+	}
+	j, err := Judge(ctx, r, sql, ddlimpact.Options{Private: true, Snapshot: present})
 	f.Called, f.use = all.mayBeCalled(ctx, r, change.Table), all.useOf(ctx, r, change.Table)
 	if err != nil {
 		f.notes = []ddlimpact.Note{{Verdict: ddlimpact.Unknown, Text: model.Printable(err.Error(), 300)}}
