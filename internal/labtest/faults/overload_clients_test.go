@@ -79,8 +79,9 @@ func kindOf(token int64) kind { return kind(token*2654435761>>8) % kinds }
 
 // outcome is how a request has ended.
 type outcome struct {
-	err error // the first
-	at  time.Time
+	err    error // the first
+	at     time.Time
+	waited time.Duration // for that error
 }
 
 // clients are the application. They end with their test.
@@ -159,12 +160,13 @@ func (c *clients) send(ctx context.Context, db *sql.DB, client int, request []st
 		if how == noTransaction && (statement == "BEGIN" || statement == "COMMIT") {
 			continue
 		}
+		sent := time.Now()
 		failure := execute(ctx, conn, values, statement)
 		if failure == nil {
 			continue
 		}
 		if end.err == nil {
-			end = outcome{failure, time.Now()}
+			end = outcome{failure, time.Now(), time.Since(sent)}
 		}
 		dropIfNotReady(conn, failure)
 		if isLost(failure) && (how == reconnects || how == goesOnAlways) {

@@ -3,6 +3,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"flag"
@@ -365,7 +366,7 @@ func (o overload) score(t *testing.T, share float64, took time.Duration, end str
 
 // checkOrders fails for one half order, or one doubled write, unless the overload alone has caused it.
 func (s *shop) checkOrders(t *testing.T, p *person) {
-	const lockTimeout, notReady = 1205, 1047
+	const lockTimeout, notReady, poolTimeout = 1205, 1047, 9001
 	failsRequests := regexp.MustCompile("Kill |Divert |Fail | at once").MatchString(fmt.Sprint(p.did))
 	ended := map[int64]outcome{} // a request that still runs is not half done
 	for own, end := range s.app.ended.Range {
@@ -382,7 +383,8 @@ func (s *shop) checkOrders(t *testing.T, p *person) {
 		must(t, rows.Scan(&own, &calls, &carts, &payments))
 		end, hasEnded := ended[own]
 		notOurs := end.err != nil && (p.firstStep.IsZero() || end.at.Before(p.firstStep)) ||
-			db.IsServerError(end.err, lockTimeout) || db.IsServerError(end.err, notReady)
+			db.IsServerError(end.err, lockTimeout) || db.IsServerError(end.err, notReady) ||
+			(db.IsServerError(end.err, poolTimeout) && end.waited >= 10*time.Second) // our rule shortens that
 		switch {
 		case !hasEnded, notOurs, calls <= 1 && carts == 1 && payments == 1:
 		case calls == 0 && kindOf(own) == noTransaction && failsRequests:
@@ -482,7 +484,7 @@ func (o overload) begin(s *shop) {
 	case "runaway": // reports, which need no worker
 		s.app.repeat("web", 4*runtime.NumCPU()+1, time.Hour, endless)
 	case "leak":
-		s.app.leak(190, 5*time.Second)
+		s.app.leak(cmp.Or(o.pool, 190), 5*time.Second)
 	case "sale":
 		arrive(stormRate, "BEGIN", "UPDATE other SET v = v + 1 WHERE id = 2", "150ms", "COMMIT")
 	case "cache flush":
