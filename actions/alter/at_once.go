@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
@@ -46,6 +47,7 @@ type AtOnce struct {
 // Forecast times a read of the table, and looks for what is in the way. The copies must be Known.
 func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
 	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
+	ctx = pool.Urgent(ctx, true)
 	present := r.Latest().Only(func(n *model.Node) bool { return !IsAbsent(n) })
 	sql := f.script()[0]
 	if !f.halfDone() { // the cost is the same, but for a hidden index Judge would spend seconds on advising a tool

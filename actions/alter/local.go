@@ -3,17 +3,16 @@ package alter
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/collector/ddlimpact"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/quote"
-	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 )
@@ -33,7 +32,7 @@ const (
 
 // use is what the application does with a table.
 type use struct {
-	isSlow         bool // several statements on it have run for a while, or one of such a transaction
+	isSlow         bool // a crowd of statements on it is slow, or inTransactions is true
 	inTransactions bool // a slow transaction that has changed rows runs a statement on it
 	isWritten      bool
 }
@@ -45,23 +44,23 @@ func (all Copies) useOf(ctx context.Context, r *actions.Runner, name ddl.Name) (
 	for _, c := range all {
 		s, err := db.Dial(ctx, r.Options.Driver, c.Node.Address, c.Node.Sample.Server.SparePort)
 		if err != nil {
-			return use{true, true, true}
+			return use{isSlow: true, inTransactions: true, isWritten: true}
 		}
-		exist := func(count int, rows string) (has bool) {
+		atLeast := func(count int, rows string) (has bool) {
 			sql := fmt.Sprint("SELECT 1 FROM information_schema.", rows, " LIMIT 1 OFFSET ", count-1)
 			err := s.Rows(ctx, sql, 1, func(db.Row) { has = true })
 			return has || err != nil
 		}
 		table := quote.Literal(name.Table)
-		found.inTransactions = found.inTransactions || exist(1, "INNODB_TRX WHERE trx_rows_modified > 0 AND "+
+		found.inTransactions = found.inTransactions || atLeast(1, "INNODB_TRX WHERE trx_rows_modified > 0 AND "+
 			"trx_started < NOW() - INTERVAL 1 SECOND AND INSTR(trx_query, "+table+")")
 		slow := "TIME >= 1"
 		if serverOf(c.Node).Flavour == model.FlavourMariaDB {
 			slow = "TIME_MS >= 200"
 		}
 		found.isSlow = found.isSlow || found.inTransactions ||
-			exist(crowd, "PROCESSLIST WHERE ID <> CONNECTION_ID() AND "+slow+" AND INSTR(INFO, "+table+")")
-		found.isWritten = found.isWritten || exist(1, fmt.Sprintf(
+			atLeast(crowd, "PROCESSLIST WHERE ID <> CONNECTION_ID() AND "+slow+" AND INSTR(INFO, "+table+")")
+		found.isWritten = found.isWritten || atLeast(1, fmt.Sprintf(
 			"TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s AND UPDATE_TIME > NOW() - INTERVAL %.0f SECOND",
 			quote.Literal(name.Schema), table, unwrittenFor.Seconds()))
 		s.Close()
@@ -85,8 +84,8 @@ func (f *AtOnce) Aborts() bool { return !f.Locally() && (f.Called || f.use.inTra
 const AbortsTransactions = "Transactions with changed rows use this table. A change at once aborts them, and a " +
 	"client that goes on after an error commits the rest of its work alone."
 
-// localScript keeps the lock where that is short. LOCK=NONE waits for it twice, each time for as long as a statement
-// takes in the overload, and builds on what CPU those leave.
+// localScript holds the table throughout if the work is brief: for the build of a small table, and to reveal any index.
+// LOCK=NONE waits for the lock twice, each time for as long as a statement takes in the overload.
 func (f *AtOnce) localScript() (build, reveal string) {
 	const exclusive = ", ALGORITHM=INPLACE, LOCK=EXCLUSIVE"
 	server, lock := serverOf(f.Copies[0].Node), online
@@ -104,6 +103,7 @@ func (f *AtOnce) planLocally(s *model.Snapshot, session actions.Session) *action
 	p.AddRisk("New statements on this table wait until those that run have ended, for up to " +
 		humanize.Span(localLockWait) + " at a time. None is aborted, but a client with a short timeout gives up.")
 	p.AddEffect("The node with the most writes comes first. A build gives way if another node writes to the table.")
+	p.AddEffect("On a full node, max_connections is raised by up to two meanwhile.")
 	if f.Copies.CanRepeat() {
 		p.AddEffect("Then it is repeated for " + f.Copies.Stragglers() + ".")
 	}
@@ -143,87 +143,21 @@ func (f *AtOnce) buildLocally(ctx context.Context, r *actions.Run, step int, s *
 
 // buildOn hides the index at first, as a change on all nodes does.
 func (f *AtOnce) buildOn(ctx context.Context, r *actions.Run, c Copy) (ran []string, _ error) {
+	ctx = pool.Urgent(ctx, true)
+	b := &builder{run: r}
+	defer b.close(ctx)
+	if err := b.open(ctx, c.Node); err != nil {
+		return b.ran, err
+	}
 	build, reveal := f.localScript()
 	if !f.Change.HiddenIn(c.Table.Table) {
-		ran = append(ran, build)
-		if err := alterLocally(ctx, r, c.Node, build); err != nil {
-			return ran, err
+		if err := b.alter(ctx, build); err != nil {
+			return b.ran, err
 		}
 	}
 	if err := awaitOlderOn(ctx, r, Copies{c}, f.Change.Table); err != nil {
-		return ran, err
+		return b.ran, err
 	}
-	return append(ran, reveal), alterLocally(ctx, r, c.Node, reveal)
-}
-
-var errGaveWay = errors.New("another node has written to the table, and its applier must not wait")
-
-// alterLocally runs a statement on one node only. Its session is not used again.
-func alterLocally(ctx context.Context, r *actions.Run, n *model.Node, sql string) error {
-	dial := func() (*db.Session, error) {
-		return db.Dial(ctx, r.Runner.Options.Driver, n.Address, n.Sample.Server.SparePort)
-	}
-	builder, err := dial()
-	if err != nil {
-		return err
-	}
-	defer builder.Close()
-	guard, err := dial()
-	if err != nil {
-		return err
-	}
-	defer guard.Close()
-	setup := fmt.Sprintf("SET SESSION wsrep_on = OFF, max_statement_time = 0, lock_wait_timeout = %.0f",
-		localLockWait.Seconds())
-	if Logs(n) {
-		setup += ", sql_log_bin = 0"
-	}
-	// A session that has set a variable keeps its connection, and on a full server the second may get none.
-	prepare, prepared := context.WithTimeout(ctx, readTimeout)
-	defer prepared()
-	var thread int64
-	err = cmp.Or(builder.Exec(prepare, db.AsClients), builder.Exec(prepare, setup), guard.Exec(prepare, db.AsOurs),
-		builder.Rows(prepare, "SELECT CONNECTION_ID()", 1, func(row db.Row) { thread = row.Num(0).V }))
-	if err != nil {
-		return err
-	}
-	build, cancel := context.WithTimeout(ctx, buildLimit)
-	defer cancel()
-	ended := make(chan error, 1)
-	safe.Go(func() { ended <- builder.Exec(build, sql) })
-	return giveWay(ctx, r, guard, thread, ended)
-}
-
-// giveWay waits for the end of a statement, and kills it as soon as an applier queues, or that cannot be told.
-func giveWay(ctx context.Context, r *actions.Run, guard *db.Session, thread int64, ended <-chan error) error {
-	const interval = 100 * time.Millisecond
-	var why error
-	for why == nil {
-		select {
-		case err := <-ended:
-			return err
-		case <-r.Stopping():
-			why = errCancelled
-		case <-time.After(interval):
-			why = checkAppliers(ctx, guard)
-		}
-	}
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	if err := guard.Exec(ctx, fmt.Sprint("KILL QUERY ", thread)); err != nil {
-		return errors.Join(why, err) // the builder's connection is closed, and its wait has a limit
-	}
-	if <-ended == nil {
-		return nil
-	}
-	return why
-}
-
-func checkAppliers(ctx context.Context, guard *db.Session) (why error) {
-	const queued = "SELECT 1 FROM information_schema.PROCESSLIST " +
-		"WHERE USER = 'system user' AND STATE LIKE 'Waiting for %metadata lock' LIMIT 1"
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	err := guard.Rows(ctx, queued, 1, func(db.Row) { why = errGaveWay })
-	return cmp.Or(err, why)
+	err := b.alter(ctx, reveal)
+	return b.ran, err
 }

@@ -34,6 +34,14 @@ func (all Copies) Stragglers() string {
 	return "asynchronous replicas"
 }
 
+// Nodes names those whose copies these are.
+func (all Copies) Nodes() string {
+	if len(all) > 0 && all[0].hasAbsentPeer {
+		return "all running nodes"
+	}
+	return "all nodes"
+}
+
 // HasReplicas reports whether anything is seen to read the binary log of a member.
 func HasReplicas(s *model.Snapshot) bool {
 	dumps := func(p model.Process) bool { return strings.HasPrefix(p.Command, "Binlog Dump") }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/catalog"
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/collector/storedproc"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -47,6 +48,9 @@ func IsAbsent(n *model.Node) bool {
 func Read(ctx context.Context, r *actions.Runner, name ddl.Name, earlier Copies) Copies {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+	if earlier == nil { // somebody waits for the first reading; the later ones leave a full node's last connection alone
+		ctx = pool.Urgent(ctx, true)
+	}
 	known := r.Latest().Members().Nodes
 	members := slices.DeleteFunc(slices.Clone(known), func(n *model.Node) bool { return n.Defunct() || IsAbsent(n) })
 	out := make(Copies, len(members))

@@ -207,7 +207,7 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	killed := humanize.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.Busy(s))
 	p.AddRisk(whose + " with error 1317. " + killed + ".")
 	if v.sparesTransactions() {
-		p.AddEffect("A copy inside a transaction may be other work, so only + kills it.")
+		p.AddEffect("A copy in a transaction that has only read may be other work, so only + kills it.")
 	}
 	p.AddEffect(SparesChanges)
 	parts, spared := v.sparedParts()

@@ -55,12 +55,16 @@ func leftovers(w *world) *steps.Move {
 				Lossless: true,
 			})
 		}
+		next := n.Name + " is then started, and joins the other nodes." // it may have been the donor
+		if n.reading.IncompleteSST() {
+			next = "The data of " + n.Name + " is incomplete, so it is then started and gets an SST."
+		}
 		return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
 			Title: "Clean up after a failed state transfer on " + n.Name, Found: rowsOf([]*node{n}),
-			Means: "A state transfer to " + n.Name + " died. The files that it left make the next transfer fail.",
+			Means: "A state transfer died. The files that it left on " + n.Name + " make the next transfer fail.",
 			Will: []string{
 				"These files are removed: " + humanize.And(left) + ".",
-				"The data of " + n.Name + " is incomplete, so it is then started and gets an SST.",
+				next,
 			},
 			Lossless: true,
 		})

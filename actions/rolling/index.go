@@ -233,12 +233,9 @@ func (t *progress) compare() Move {
 			return Move{Kind: Refused, Code: alter.CodeDiffers, Why: why}
 		}
 	}
-	done := "all nodes have the index"
+	done := t.copies.Nodes() + " have the index"
 	if t.order.Index.Drop {
 		done = "no node has the index"
-	}
-	if slices.ContainsFunc(t.Snapshot.Members().Nodes, t.passesOver) {
-		done = "apart from those that are down, " + done
 	}
 	if differs := t.copies.Differences(true); len(differs) > 0 {
 		why := done + ", but the table DIFFERS in other ways between " + strings.Join(differs, "; ")

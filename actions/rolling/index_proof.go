@@ -102,7 +102,7 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 				"Top queries (5) shows which."
 		}
 	case alter.CodeUnproven:
-		m.Title = "all nodes have the index; there are too few samples to tell whether it has helped"
+		m.Title = a.view.copies.Nodes() + " have the index; there are too few samples to tell whether it has helped"
 		m.Means = "In a few minutes, Z compares the time before the index with the time after it."
 		return
 	case alter.CodeNotCheap:
@@ -116,9 +116,9 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 	}
 	switch {
 	case m.Code == alter.CodeCheap:
-		m.Title = "all nodes have the index, and " + m.Title
+		m.Title = a.view.copies.Nodes() + " have the index, and " + m.Title
 	case a.watch.kept:
-		m.Title = "all nodes keep the index, but " + m.Title
+		m.Title = a.view.copies.Nodes() + " keep the index, but " + m.Title
 	default:
 		m.Kind, m.Question = steps.Ask, a.question("keep the index", wordKeep, wordUndo)
 		m.Title = "The index is made, but " + m.Title

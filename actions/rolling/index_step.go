@@ -109,10 +109,9 @@ func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	if !f.Hides() && !f.Change.Drop {
 		return false
 	}
-	if f.Locally() || (f.Copies.Small() && !f.FailsRequests()) {
-		return true
-	}
-	return (f.Copies.Small() || f.Stall.High <= longest) && fixedWriters(s, o, v.copies) != nil
+	failsNone := f.Locally() || (f.Copies.Small() && !f.FailsRequests())
+	isBrief := f.Copies.Small() || f.Stall.High <= longest
+	return failsNone || (isBrief && fixedWriters(s, o, v.copies) != nil)
 }
 
 // askForIndex fills in the first question, with the price of both ways.
@@ -126,7 +125,10 @@ func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 		}
 		harmless := plan.HarmlessEffects()
 		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)
-		out.Means = "Node by node, " + priceByNode(writers, f)
+		out.Means = "The other way is node-by-node: " + priceByNode(writers, f)
+		if f.Locally() {
+			out.Means = "This fails no request. The other way, node-by-node, has to move the clients off each node."
+		}
 		out.Question.Text, out.Question.Answers = "start", append(out.Question.Answers, wordNodeByNode)
 		addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 		return

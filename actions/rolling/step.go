@@ -188,11 +188,12 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 		case m.Code == codeReverted && done < 0:
 			t.Text = "not touched"
 		case done >= 0 && o.Index != nil && member.in(s) != nil && alter.IsAbsent(member.in(s)):
-			t.State, t.Text = steps.Finished, "down: gets it when it rejoins"
+			t.State, t.Text = steps.Finished, "when it rejoins"
 		case done >= 0 && o.Index != nil && m.Node != member.Name:
 			t.State, t.Text = steps.Finished, "done"
 		case done >= 0 && o.Index == nil:
 			t.State, t.Text = cameBack(&m.Done[done])
+		case o.Index != nil && o.Index.AtOnce: // there are no turns
 		case a.begun && m.Node == member.Name:
 			t.State, t.Text = steps.Current, "its turn"
 		case i == len(o.Nodes)-1 && i > 0 && mostWrites(s, member):

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -77,7 +78,8 @@ func earlierCopies(data *host.Data, now time.Time) string {
 	if all == nil {
 		return ""
 	}
-	return ". Earlier copies take room: " + humanize.Some(all) + ". If nobody needs the oldest, run rm -r " + dirs[0]
+	return ". Earlier copies take room: " + humanize.Some(all) + ". If nobody needs the oldest, run rm -r " +
+		strings.TrimSuffix(dirs[0], host.ElsewhereSuffix) + "*"
 }
 
 // growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy.

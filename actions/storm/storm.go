@@ -25,8 +25,8 @@ type Survey struct {
 	*kill.Survey
 	// Proxy is nil unless the copies may come through ProxySQL.
 	Proxy *queryrule.Offer
-	// IndexCures is true if the statement was found to lack an index that we may add.
-	IndexCures bool
+	// CuredOn is the node whose plan has shown that the statement lacks an index, or nil.
+	CuredOn *model.Node
 }
 
 // Look reads the nodes of a hint, and the ProxySQLs in front of them.
@@ -35,20 +35,25 @@ func Look(ctx context.Context, r *actions.Runner, hint kill.Selector) *Survey {
 	return &Survey{Survey: v, Proxy: queryrule.Look(ctx, r, v)}
 }
 
-// SeekIndex sets IndexCures. An index does not end the copies that already run, so it only cures a statement that keeps
+// SeekIndex sets CuredOn. An index does not end the copies that already run, so it only cures a statement that keeps
 // coming. Nobody has asked for the plan, so a server that EXPLAIN can crash is left alone.
 func (v *Survey) SeekIndex(ctx context.Context, s *model.Snapshot, by alter.Adviser) {
 	if !v.Recurs || v.Holders || v.Example.Process == nil {
 		return
 	}
-	n := ExplainsOn(s, v.Example.Node.ID)
-	if n == nil || dialect.CrashesInExplain(&n.Sample.Server) {
-		return
-	}
 	ctx, cancel := context.WithTimeout(ctx, kill.Patience)
 	defer cancel()
-	advice, err := by.Advise(ctx, indexadvice.Question{Node: n, Process: Call(&v.Example), Awaits: true})
-	v.IndexCures = err == nil && len(advice.Cures) > 0
+	// Without an account for EXPLAIN, only the node that runs a copy has its plan, even if that is full.
+	for _, n := range slices.Compact([]*model.Node{s.Node(v.Example.Node.ID), ExplainsOn(s, v.Example.Node.ID)}) {
+		if n == nil || !n.Up() || dialect.CrashesInExplain(&n.Sample.Server) {
+			continue
+		}
+		advice, err := by.Advise(ctx, indexadvice.Question{Node: n, Process: StatementOf(&v.Example), Awaits: true})
+		if err == nil && len(advice.Cures) > 0 {
+			v.CuredOn = n
+			return
+		}
+	}
 }
 
 // ExplainsOn returns the node that has run a statement, or another if that is full, or nil.
@@ -57,8 +62,8 @@ func ExplainsOn(s *model.Snapshot, ran string) *model.Node {
 	return lists.Find(append([]*model.Node{s.Node(ran)}, s.Members().Nodes...), hasRoom)
 }
 
-// Call returns what is needed to explain a copy, without its thread, which will have gone on to something else.
-func Call(t *threads.Thread) model.Process {
+// StatementOf returns what is needed to explain a copy, without its thread, which will have gone on to something else.
+func StatementOf(t *threads.Thread) model.Process {
 	return model.Process{Query: t.Query, DB: t.DB, Examined: t.Examined}
 }
 
@@ -119,11 +124,11 @@ const (
 )
 
 // Recommended returns the step that is preset. Only the index fails no request, so it comes first where it cures.
-// Otherwise Index stands for no step at all, and the refusal may say why.
+// Where no other step is safe, Index still shows the statement's plan, and the refusal may say why.
 func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
 	inCall := v.Call != overload.NoSign
 	switch {
-	case v.IndexCures:
+	case v.CuredOn != nil:
 		return Index, nil
 	case v.Idle && premise == CameBack, v.Holders && v.MayRepeat(s):
 		return KeepKilling, nil

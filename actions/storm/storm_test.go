@@ -47,7 +47,10 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		load := &kill.Survey{Selector: kill.Selector{Nodes: []string{n.ID}, Idle: c.idle}}
 		load.Recurs, load.Writes, load.Call = !c.old, c.writes, c.call
 		load.HasChanges, load.Holders = c.changes, c.holders
-		v := &Survey{Survey: load, IndexCures: c.index}
+		v := &Survey{Survey: load}
+		if c.index {
+			v.CuredOn = n
+		}
 		if c.proxy != nil {
 			v.Proxy = new(*c.proxy)
 			v.Proxy.Survey = load

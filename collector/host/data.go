@@ -86,7 +86,7 @@ func (r *Reader) survey(s *State) {
 		return
 	}
 	d, stopped := &s.Data.Value, s.Server.Known() && !s.Server.Value.Running
-	justStopped := stopped && (!d.stopped || d.unlisted != "")
+	justStopped := stopped && !d.stopped
 	if d.stopped = stopped; s.Data.Known() && (justStopped || r.facts.CachedData == nil) {
 		r.addElsewhere(s)
 		d.exposed = r.whyExposed(s)

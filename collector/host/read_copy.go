@@ -96,10 +96,10 @@ func (s *State) HowToRead(facts *Facts, copyDir string) []ShellStep {
 		Why: "Dump the rows that you need. Put in your SCHEMA and TABLE; --where chooses rows.",
 		Line: in("mariadb-admin"+client+" --wait=9 ping",
 			"mariadb-dump"+client+" --no-create-info --skip-triggers --complete-insert --skip-add-locks "+
-				"--skip-disable-keys SCHEMA TABLE >~/rows.sql"),
+				"--skip-disable-keys SCHEMA TABLE >>~/kept-rows.sql"),
 	}, ShellStep{
 		Why:  "Stop that server, and remove the clone.",
-		Line: in("mariadb-admin"+client+" shutdown", "cd ..", "rm -r "+dir),
+		Line: in("{ mariadb-admin"+client+" shutdown; cd ..; }", "rm -r "+dir),
 	})
 }
 

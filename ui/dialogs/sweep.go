@@ -102,7 +102,7 @@ func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	}
 	runner, hint := s.Opt.Runner, p.hint
 	adviser, seeksIndex := s.Opt.Inspector.(alter.Adviser)
-	// A console that cannot add the index needs the statements of the other steps. So does a person who has chosen one.
+	// After CameBack, the person has asked for kills. A read-only console cannot add an index, and prints the other steps.
 	seeksIndex = seeksIndex && p.cures && p.premise != storm.CameBack && s.WhyReadOnly() == ""
 	return p.next(s, known, func(ctx context.Context) tea.Msg {
 		found := storm.Look(ctx, runner, hint)
@@ -124,7 +124,7 @@ func (p *sweepProposal) explain(s *console.Console) tea.Cmd {
 	if p.unsafe != nil {
 		s.Notify("No kill is safe: " + s.RedactPlan(mark.Plain(p.unsafe.Text)) + ".")
 	}
-	return explainExample(s, &p.survey.Example)
+	return explainExample(s, &p.survey.Example, p.survey.CuredOn)
 }
 
 func (p *sweepProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {

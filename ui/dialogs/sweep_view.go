@@ -92,9 +92,9 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	if kills {
 		next.addOtherKills(&status, tally, keeps, now)
 	}
-	if status.Example.Process != nil {
-		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
-		next.add(keeps || tally.CameBack, "find the index that it lacks, which is the lasting fix", "e", explain)
+	if status.Example.Process != nil && !status.Holders {
+		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example, nil) }
+		next.add(keeps || tally.CameBack, "explain it, and see whether it lacks an index", "e", explain)
 	}
 	if kills || isRule {
 		next.addLimit(&status, now)
@@ -107,7 +107,7 @@ func (k *nextKeys) addOtherKills(status *kill.Status, tally kill.Tally, keeps bo
 	case !keeps || tally.Throttles:
 		proposed := tally.CameBack && !status.Writes && status.MayRepeat(now)
 		k.add(proposed, "keep it away; asks first", "x", keepAway(status))
-	case !status.Idle:
+	case !status.Idle && !status.Holders:
 		throttles := asksAgain(status, sweepProposal{step: storm.Throttle})
 		k.add(false, "let one copy run, and keep killing the rest; asks first", "t", throttles)
 	}
@@ -137,11 +137,12 @@ func without(run func(*console.Console)) func(*console.Console) tea.Cmd {
 	}
 }
 
-func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
-	n := storm.ExplainsOn(s.Present(), example.Node.ID)
+// explainExample chooses the node if n is nil.
+func explainExample(s *console.Console, example *threads.Thread, n *model.Node) tea.Cmd {
+	n = cmp.Or(n, storm.ExplainsOn(s.Present(), example.Node.ID))
 	for _, pane := range s.Panes {
 		if p, can := pane.(explainer); can && n != nil {
-			return p.ExplainExample(s, n, storm.Call(example))
+			return p.ExplainExample(s, n, storm.StatementOf(example))
 		}
 	}
 	s.Notify("no node has a connection left to explain it on")

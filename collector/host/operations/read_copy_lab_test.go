@@ -86,7 +86,7 @@ func TestThePrintedCommandsGetRowsOutOfARealCopy(t *testing.T) {
 				}
 				s.run(strings.Replace(step.Line, "SCHEMA TABLE", "app t", 1))
 			}
-			if rows := s.read("../rows.sql"); !strings.Contains(rows, "(900)") || strings.Contains(rows, "DROP ") {
+			if rows := s.read("../kept-rows.sql"); !strings.Contains(rows, "(900)") || strings.Contains(rows, "DROP ") {
 				t.Errorf("want 900 rows and no DROP, got %s", rows)
 			}
 			if after := s.files(); !maps.Equal(before, after) {

@@ -116,6 +116,10 @@ func TestAStormOfTransactionsGetsItsIndexFirst(t *testing.T) {
 	playOverload(t, overload{incident: "transactions", oneAccount: true, replication: "replica"})
 }
 
+func TestAStormThatFillsItsNodeGetsItsIndexFirst(t *testing.T) {
+	playOverload(t, overload{incident: "storm", oneAccount: true, full: true})
+}
+
 func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
 	for _, incident := range []string{"storm", "transactions", "procedure"} {
 		t.Run(incident, func(t *testing.T) {
@@ -299,7 +303,9 @@ func playOverload(t *testing.T, o overload) {
 		return s.share() >= curedShare && (p.index != noIndex || !o.needsIndex())
 	})
 	share, root := s.share(), rootGotIn()
-	p.finishIndex()
+	if end == cured {
+		p.finishIndex()
+	}
 	s.checkOrders(t, p)
 	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
 		p.console.Shows("extra_port")
@@ -342,7 +348,7 @@ func (s *shop) awaitHarm() float64 {
 func (o overload) needsIndex() bool { return !o.failsOver && slices.Contains(storms, o.incident) }
 
 // curedWithin is when a round is given up. Its score is against the target.
-const curedWithin = 2 * time.Minute
+const curedWithin = 80 * time.Second
 
 func (o overload) target() time.Duration {
 	if o.needsIndex() {

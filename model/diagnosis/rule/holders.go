@@ -1,7 +1,6 @@
 package rule
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -39,7 +38,7 @@ func (h *holders) update(n *model.Node, now time.Time) {
 		return
 	}
 	holder, waiter, waiting := mainHolder(n)
-	if holder == nil || waiter == nil {
+	if holder == nil {
 		return
 	}
 	h.waiter = *waiter
@@ -57,18 +56,24 @@ func (h *holders) update(n *model.Node, now time.Time) {
 	}
 }
 
-// mainHolder returns the transaction that holds up the most others and does not wait itself, or nil.
+// mainHolder returns the transaction that holds up the most others and does not wait itself, or nil. waiter is one
+// of those.
 func mainHolder(n *model.Node) (holder *threads.Thread, waiter *model.Process, waiting []uint64) {
 	all := threads.Of(n)
 	for i := range all {
 		switch t := &all[i]; {
 		case t.Wait != nil:
-			waiter, waiting = cmp.Or(waiter, t.Process), append(waiting, t.ID)
+			waiting = append(waiting, t.ID)
 		case t.Trx != nil && t.Blocks > 0 && (holder == nil || t.Blocks > holder.Blocks):
 			holder = t
 		}
 	}
-	return holder, waiter, waiting
+	for i := 0; holder != nil && i < len(all); i++ {
+		if t := &all[i]; t.Wait != nil && t.Wait.Blocker == holder.ID {
+			return holder, t.Process, waiting
+		}
+	}
+	return nil, nil, nil
 }
 
 // isQueue reports whether the holder has come up through the queue, and is no slower than those before it.

@@ -136,6 +136,7 @@ func offerForHotRow(v *rule.View, f *model.Finding) {
 			form := sqltext.Normalise(q.Example.Query)
 			f.Title += ", in turn: " + mark.Statement(model.Printable(form, 80))
 			f.Evidence = append(f.Evidence, rule.Reported(n, "the queue moves", "each holder passes the row on at once"))
+			f.Do = []string{"If the row is a counter, spread it over several rows."}
 			v.OfferForHotRow(f, n, q)
 			return
 		}
