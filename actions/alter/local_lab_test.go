@@ -87,6 +87,21 @@ func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
 	}
 }
 
+func TestABuildMakesRoomForItselfOnAFullRealNode(t *testing.T) {
+	t.Parallel()
+	c := startCheckouts(t, "SELECT SLEEP(3) FROM app.coupons WHERE code = 7")
+	p, admin := c.plan(t), actiontest.LabClient(t, c.Node(1), "")
+	var limit, afterwards int
+	const connected = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'THREADS_CONNECTED'"
+	cluster.Must(t, admin.QueryRowContext(t.Context(), connected).Scan(&limit))
+	cluster.Must(t, actiontest.Drain(t.Context(), admin, fmt.Sprint("SET GLOBAL max_connections = ", limit)))
+	result := c.console.Start(t.Context(), p).Result()
+	cluster.Must(t, admin.QueryRowContext(t.Context(), "SELECT @@max_connections").Scan(&afterwards))
+	if result.Stage != actions.Done || c.failed.Load() > 0 || afterwards != limit {
+		t.Errorf("%d checkouts have failed, and the limit %d is now %d: %+v", c.failed.Load(), limit, afterwards, result)
+	}
+}
+
 func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
 	t.Parallel()
 	c := startCheckouts(t, "SELECT SLEEP(25) FROM app.coupons WHERE code = 7")

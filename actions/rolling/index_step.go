@@ -103,6 +103,9 @@ func fixedWriters(s *model.Snapshot, o *Order, all alter.Copies) (names []string
 func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 	const longest = 90 * time.Second // the upper end of the forecast, which is three times the likely one
 	f := v.atOnce
+	if f != nil && f.Locally() && !f.Obstructed() { // in an overload, a late sample refuses any plan for a moment
+		return true
+	}
 	if f == nil || f.Aborts() || f.Plan(s, v.Session).Refusal() != "" {
 		return false
 	}

@@ -25,7 +25,8 @@ type Survey struct {
 	*kill.Survey
 	// Proxy is nil unless the copies may come through ProxySQL.
 	Proxy *queryrule.Offer
-	// CuredOn is the node whose plan has shown that the statement lacks an index, or nil.
+	// Cure is the advice that the statement lacks an index, or nil. CuredOn is the node that has given it.
+	Cure    *indexadvice.Advice
 	CuredOn *model.Node
 }
 
@@ -35,7 +36,7 @@ func Look(ctx context.Context, r *actions.Runner, hint kill.Selector) *Survey {
 	return &Survey{Survey: v, Proxy: queryrule.Look(ctx, r, v)}
 }
 
-// SeekIndex sets CuredOn. An index does not end the copies that already run, so it only cures a statement that keeps
+// SeekIndex sets Cure. An index does not end the copies that already run, so it only cures a statement that keeps
 // coming. Nobody has asked for the plan, so a server that EXPLAIN can crash is left alone.
 func (v *Survey) SeekIndex(ctx context.Context, s *model.Snapshot, by alter.Adviser) {
 	if !v.Recurs || v.Holders || v.Example.Process == nil {
@@ -50,7 +51,7 @@ func (v *Survey) SeekIndex(ctx context.Context, s *model.Snapshot, by alter.Advi
 		}
 		advice, err := by.Advise(ctx, indexadvice.Question{Node: n, Process: StatementOf(&v.Example), Awaits: true})
 		if err == nil && len(advice.Cures) > 0 {
-			v.CuredOn = n
+			v.Cure, v.CuredOn = advice, n
 			return
 		}
 	}
@@ -128,7 +129,7 @@ const (
 func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
 	inCall := v.Call != overload.NoSign
 	switch {
-	case v.CuredOn != nil:
+	case v.Cure != nil:
 		return Index, nil
 	case v.Idle && premise == CameBack, v.Holders && v.MayRepeat(s):
 		return KeepKilling, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/queryrule"
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/overload"
 )
 
@@ -49,7 +50,7 @@ func TestThePresetIsTheQuickestStepThatIsSafe(t *testing.T) {
 		load.HasChanges, load.Holders = c.changes, c.holders
 		v := &Survey{Survey: load}
 		if c.index {
-			v.CuredOn = n
+			v.Cure = &indexadvice.Advice{}
 		}
 		if c.proxy != nil {
 			v.Proxy = new(*c.proxy)

@@ -67,7 +67,7 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.undo(s)
 	case m.Run.Over && k.String() == "e" && m.killed != nil:
 		m.Run.Seen, s.Mode = true, m.Under
-		return explainExample(s, m.killed, nil)
+		return explainExample(s, m.killed)
 	case k.String() == "y" && len(m.persistLines(s)) > 0:
 		return CopyPersistLines(s, m.persistLines(s))
 	case m.Run.Over:

@@ -124,7 +124,10 @@ func (p *sweepProposal) explain(s *console.Console) tea.Cmd {
 	if p.unsafe != nil {
 		s.Notify("No kill is safe: " + s.RedactPlan(mark.Plain(p.unsafe.Text)) + ".")
 	}
-	return explainExample(s, &p.survey.Example, p.survey.CuredOn)
+	if p.survey.Cure != nil {
+		return explainOn(s, p.survey.CuredOn, &p.survey.Example, p.survey.Cure)
+	}
+	return explainExample(s, &p.survey.Example)
 }
 
 func (p *sweepProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {

@@ -45,7 +45,7 @@ func HasQueryRule(s *console.Console) bool {
 
 // explainer is a pane that can show the plan of a statement, and the index that it lacks.
 type explainer interface {
-	ExplainExample(*console.Console, *model.Node, model.Process) tea.Cmd
+	ExplainExample(*console.Console, *model.Node, model.Process, *indexadvice.Advice) tea.Cmd
 }
 
 // nextKeys collects what can follow a sweep.
@@ -93,7 +93,7 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 		next.addOtherKills(&status, tally, keeps, now)
 	}
 	if status.Example.Process != nil && !status.Holders {
-		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example, nil) }
+		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
 		next.add(keeps || tally.CameBack, "explain it, and see whether it lacks an index", "e", explain)
 	}
 	if kills || isRule {
@@ -137,12 +137,15 @@ func without(run func(*console.Console)) func(*console.Console) tea.Cmd {
 	}
 }
 
-// explainExample chooses the node if n is nil.
-func explainExample(s *console.Console, example *threads.Thread, n *model.Node) tea.Cmd {
-	n = cmp.Or(n, storm.ExplainsOn(s.Present(), example.Node.ID))
+func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
+	return explainOn(s, storm.ExplainsOn(s.Present(), example.Node.ID), example, nil)
+}
+
+// explainOn asks for advice unless that is given.
+func explainOn(s *console.Console, n *model.Node, example *threads.Thread, advice *indexadvice.Advice) tea.Cmd {
 	for _, pane := range s.Panes {
 		if p, can := pane.(explainer); can && n != nil {
-			return p.ExplainExample(s, n, storm.StatementOf(example))
+			return p.ExplainExample(s, n, storm.StatementOf(example), advice)
 		}
 	}
 	s.Notify("no node has a connection left to explain it on")

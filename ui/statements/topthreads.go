@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/indexadvice"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -142,9 +143,15 @@ func (p *topPane) SelectedStatement() (kill.Selector, bool) {
 // SelectedStatement returns the statement that is shown.
 func (m *topDetail) SelectedStatement() (kill.Selector, bool) { return m.p.hintOf(&m.row) }
 
-// ExplainExample opens the plan of a call that has ended, with the advice for it.
-func (p *topPane) ExplainExample(s *console.Console, n *model.Node, call model.Process) tea.Cmd {
+// ExplainExample opens the plan of a call that has ended, with the advice for it. known may be nil.
+func (p *topPane) ExplainExample(
+	s *console.Console, n *model.Node, call model.Process, known *indexadvice.Advice,
+) tea.Cmd {
 	d := &detail{example: true, gone: "this call has ended", node: n, process: call, under: s.Mode}
 	s.Mode = d
-	return d.explain(s)
+	plans := d.explain(s)
+	if known != nil && d.advice != nil {
+		d.advice.sent, d.advice.found = true, known
+	}
+	return plans
 }

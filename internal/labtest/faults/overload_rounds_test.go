@@ -116,10 +116,6 @@ func TestAStormOfTransactionsGetsItsIndexFirst(t *testing.T) {
 	playOverload(t, overload{incident: "transactions", oneAccount: true, replication: "replica"})
 }
 
-func TestAStormThatFillsItsNodeGetsItsIndexFirst(t *testing.T) {
-	playOverload(t, overload{incident: "storm", oneAccount: true, full: true})
-}
-
 func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
 	for _, incident := range []string{"storm", "transactions", "procedure"} {
 		t.Run(incident, func(t *testing.T) {
