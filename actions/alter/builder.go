@@ -75,7 +75,8 @@ func (b *builder) close(ctx context.Context) {
 		return
 	}
 	defer b.guard.Close()
-	if b.raised > 0 && b.guard.Exec(ctx, fmt.Sprint("SET GLOBAL max_connections = @@max_connections - ", b.raised)) != nil {
+	lower := fmt.Sprint("SET GLOBAL max_connections = @@max_connections - ", b.raised)
+	if b.raised > 0 && b.guard.Exec(ctx, lower) != nil {
 		b.run.Note = humanize.Join(b.run.Note, fmt.Sprintf("max_connections stays raised by %d.", b.raised))
 	}
 }
@@ -109,8 +110,7 @@ func (b *builder) giveWay(ctx context.Context, ended <-chan error, stop func()) 
 	defer cancel()
 	if err := b.guard.Exec(ctx, fmt.Sprint("KILL QUERY ", b.thread)); err != nil {
 		stop() // closes the statement's connection; on the server, its wait has a limit
-		<-ended
-		return errors.Join(why, err)
+		return errors.Join(why, err, <-ended)
 	}
 	if <-ended == nil {
 		return nil

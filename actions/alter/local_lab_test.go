@@ -92,7 +92,8 @@ func TestABuildMakesRoomForItselfOnAFullRealNode(t *testing.T) {
 	c := startCheckouts(t, "SELECT SLEEP(3) FROM app.coupons WHERE code = 7")
 	p, admin := c.plan(t), actiontest.LabClient(t, c.Node(1), "")
 	var limit, afterwards int
-	const connected = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME = 'THREADS_CONNECTED'"
+	const connected = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS " +
+		"WHERE VARIABLE_NAME = 'THREADS_CONNECTED'"
 	cluster.Must(t, admin.QueryRowContext(t.Context(), connected).Scan(&limit))
 	cluster.Must(t, actiontest.Drain(t.Context(), admin, fmt.Sprint("SET GLOBAL max_connections = ", limit)))
 	result := c.console.Start(t.Context(), p).Result()

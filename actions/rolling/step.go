@@ -180,28 +180,41 @@ func (o *Order) idOf(s *model.Snapshot, name string) string {
 func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 	out := make([]steps.Turn, len(o.Nodes))
 	for i, member := range o.Nodes {
-		t := steps.Turn{Name: member.Name, Address: member.Address, Text: "waiting"}
-		done := slices.IndexFunc(m.Done, func(d Outcome) bool { return d.Node == member.Name })
+		t := steps.Turn{Name: member.Name, Address: member.Address}
+		t.State, t.Text = pastTurn(s, o, &m, member)
 		switch {
-		case m.Code == codeReverted && m.Node == member.Name:
-			t.State, t.Text = steps.FinishedAtCost, "back with its old file"
-		case m.Code == codeReverted && done < 0:
-			t.Text = "not touched"
-		case done >= 0 && o.Index != nil && member.in(s) != nil && alter.IsAbsent(member.in(s)):
-			t.State, t.Text = steps.Finished, "when it rejoins"
-		case done >= 0 && o.Index != nil && m.Node != member.Name:
-			t.State, t.Text = steps.Finished, "done"
-		case done >= 0 && o.Index == nil:
-			t.State, t.Text = cameBack(&m.Done[done])
-		case o.Index != nil && o.Index.AtOnce: // there are no turns
+		case t.Text != "":
+		case o.Index != nil && o.Index.AtOnce: // it has no order
+			t.Text = "waiting"
 		case a.begun && m.Node == member.Name:
 			t.State, t.Text = steps.Current, "its turn"
 		case i == len(o.Nodes)-1 && i > 0 && mostWrites(s, member):
 			t.Text = "goes last: most writes"
+		default:
+			t.Text = "waiting"
 		}
 		out[i] = t
 	}
 	return out
+}
+
+// pastTurn has no text for a member whose turn is now, or still to come.
+func pastTurn(s *model.Snapshot, o *Order, m *Move, member Member) (steps.TurnState, string) {
+	done := slices.IndexFunc(m.Done, func(d Outcome) bool { return d.Node == member.Name })
+	switch n := member.in(s); {
+	case m.Code == codeReverted && m.Node == member.Name:
+		return steps.FinishedAtCost, "back with its old file"
+	case m.Code == codeReverted && done < 0:
+		return steps.Pending, "not touched"
+	case done < 0:
+	case o.Index == nil:
+		return cameBack(&m.Done[done])
+	case n != nil && alter.IsAbsent(n):
+		return steps.Finished, "when it rejoins"
+	case m.Node != member.Name:
+		return steps.Finished, "done"
+	}
+	return steps.Pending, ""
 }
 
 // cameBack summarises an outcome. Only IST, or having missed nothing, counts as planned.

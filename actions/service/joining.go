@@ -67,3 +67,12 @@ func (w *hostWork) watchStart(ctx context.Context, endWait func()) {
 		}
 	}
 }
+
+// stillJoining goes on waiting for the server, with that text, for as long as it has something to join.
+func (c *hostCase) stillJoining(text string) (actions.Stage, string) {
+	state, lost := c.subject.lostGroup(c.Snapshot, c.node)
+	if state == groupGone {
+		return actions.NotYet, lost
+	}
+	return actions.Verifying, cmp.Or(lost, text)
+}

@@ -69,13 +69,13 @@ func roomForCopy(c *hostCase) actions.Check {
 
 // earlierCopies names those whose removal would make room, the oldest first.
 func earlierCopies(data *host.Data, now time.Time) string {
-	var all []string
 	dirs := slices.Sorted(maps.Keys(data.CopySizes))
+	all := make([]string, 0, len(dirs))
 	for _, dir := range dirs {
 		age := humanize.Span(now.Sub(host.CopiedAt(dir)))
 		all = append(all, fmt.Sprintf("%s (%s, %s old)", dir, humanize.Bytes(data.CopySizes[dir]), age))
 	}
-	if all == nil {
+	if len(all) == 0 {
 		return ""
 	}
 	return ". Earlier copies take room: " + humanize.Some(all) + ". If nobody needs the oldest, run rm -r " +

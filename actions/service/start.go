@@ -125,11 +125,8 @@ const startShows = 20 * time.Second
 // joined verifies that a started server is Synced.
 func joined(c *hostCase) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.startedAt) {
-		if state, lost := c.subject.lostGroup(c.Snapshot, c.node); state == groupGone && !c.node.Synced() {
-			return actions.NotYet, lost
-		}
 		if !c.node.Synced() {
-			return actions.Verifying, c.node.Name + " answers, and is still joining (" + nodes.StateText(c.node) + ")."
+			return c.stillJoining(c.node.Name + " answers, and is still joining (" + nodes.StateText(c.node) + ").")
 		}
 		c.arrival = c.expectedArrival()
 		return actions.Done, c.syncedText()
@@ -146,11 +143,7 @@ func joined(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); gone && why != "" && r.At.Sub(c.startedAt) > startShows {
 		return actions.Wrong, humanize.Join(c.notRunning(), "Its start was cut off.", why)
 	}
-	state, lost := c.subject.lostGroup(c.Snapshot, c.node)
-	if state == groupGone {
-		return actions.NotYet, lost
-	}
-	return actions.Verifying, cmp.Or(lost, whyStuck(c.Snapshot, c.node.ID), c.joinProgress())
+	return c.stillJoining(cmp.Or(whyStuck(c.Snapshot, c.node.ID), c.joinProgress()))
 }
 
 func (c *hostCase) syncedText() string {

@@ -127,10 +127,15 @@ const (
 // Recommended returns the step that is preset. Only the index fails no request, so it comes first where it cures.
 // Where no other step is safe, Index still shows the statement's plan, and the refusal may say why.
 func (v *Survey) Recommended(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
+	if v.Cure != nil {
+		return Index, nil
+	}
+	return v.withoutCure(s, premise)
+}
+
+func (v *Survey) withoutCure(s *model.Snapshot, premise Premise) (Step, *actions.Refusal) {
 	inCall := v.Call != overload.NoSign
 	switch {
-	case v.Cure != nil:
-		return Index, nil
 	case v.Idle && premise == CameBack, v.Holders && v.MayRepeat(s):
 		return KeepKilling, nil
 	case v.Holders, premise == Overload && !v.Recurs && !inCall && !v.HasChanges:

@@ -117,7 +117,7 @@ func (r *Reader) newestCopyWith(d *Data, files Listing) string {
 	return newest
 }
 
-// copiesInTheWay measures the earlier copies if room may be short. It leaves out one that has the only data of its node.
+// copiesInTheWay measures the earlier copies if room may be short. It leaves out those of the present data.
 func (r *Reader) copiesInTheWay(d *Data) map[string]int64 {
 	const ample = 3 // times the data, since a donor may have more
 	if d.Size >= 0 && d.ParentDisk.Free > ample*(d.Size+d.ElsewhereSize)+1<<30 {

@@ -103,9 +103,7 @@ func (s *Side) read(ctx context.Context) {
 	notes, err := s.readSource(ctx, r)
 	// One that has stopped before the fork has nothing of its own. A restored backup has no gcache to show that.
 	endsBefore := 0 < s.source.Last && s.source.Last < s.fork
-	if err != nil && endsBefore {
-		r.History = s.source.history
-	} else if err != nil {
+	if err != nil && !endsBefore {
 		s.Unread = model.Printable(err.Error(), 400)
 	}
 	s.Notes, s.History, s.lastRead = notes, r.History, r.Has.Span().Last

@@ -56,7 +56,7 @@ const endless = "SELECT COUNT(*) FROM orders a " +
 	"WHERE (SELECT COUNT(*) FROM orders b WHERE UPPER(b.email) = UPPER(a.email)) > %d"
 
 // A cart without its payment, or a payment without its cart, is half an order. Each request has a token of its own, so
-// two carts with the same one are work that was done twice. A procedure begins by committing one with the negative token.
+// two carts with the same one are work that was done twice. A procedure first commits one with its negative.
 const (
 	token    = "%t"
 	openCart = "INSERT INTO carts (token) VALUES (" + token + ")"
