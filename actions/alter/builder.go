@@ -65,11 +65,12 @@ func (b *builder) dial(ctx context.Context, n *model.Node, set string) (*db.Sess
 	return s, nil
 }
 
+// close lowers the limit first, or clients would take the places, and nobody could get the reserved one.
 func (b *builder) close(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTimeout)
 	defer cancel()
 	if b.own != nil {
-		b.own.Close()
+		defer b.own.Close()
 	}
 	if b.guard == nil {
 		return

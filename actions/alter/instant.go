@@ -178,7 +178,10 @@ func runOnAll(ctx context.Context, r *actions.Run, n *model.Node, script ...stri
 	out.Ran = append(setup, out.Ran...)
 	if l.Session == nil {
 		out.Stage, out.Text = actions.NotYet, "The connection was lost. Look at the table before you try again."
+		return out
 	}
+	l.Session.Close() // on a full node, the check of the result needs its place
+	l.Session = nil
 	return out
 }
 

@@ -9,9 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/db/pool"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model"
 )
 
 // checkouts send a slow SELECT between their two writes.
@@ -27,7 +31,15 @@ func startCheckouts(t *testing.T, slow string) *checkouts {
 		"CREATE TABLE app.coupons (id INT PRIMARY KEY, code INT)",
 		"INSERT INTO app.coupons SELECT seq, seq FROM app.seq_1_to_100",
 		"ALTER TABLE app.coupons FORCE")) // which forgets the time of the last write
-	c.console = actiontest.LabConsole(t, c.Cluster, "lab", actions.Session{Cluster: "shop"})
+	var pools pool.Set // as in the program, for a node that is full
+	c.console = actiontest.OpenConsole(t, c.Addresses(), func(address string) (*mysql.Config, error) {
+		cfg, err := actiontest.LabUser("lab")(address)
+		pools.Attach(cfg, address)
+		return cfg, err
+	}, actions.Session{Cluster: "shop"})
+	c.console.Until("all members", func(s *model.Snapshot) bool {
+		return len(model.NodesWhere(s.Nodes, (*model.Node).Synced)) == 3
+	})
 	for range 8 {
 		conn, ctx := actiontest.LabClient(t, c.Node(1), ""), context.WithoutCancel(t.Context())
 		actiontest.Repeat(t, 1, func() { c.buy(ctx, conn, slow) })

@@ -97,8 +97,10 @@ func (k *Kills) report(s *model.Snapshot) (Report, nodeState) {
 	report := Report{Count: humanize.Int(int64(killed)) + " killed", Err: all.err}
 	report.Text = humanize.Number(killed, "statement was", "statements were") + " killed."
 	isBack, back := copies > max(copiesBefore/4, 1), " The statement has come back."
-	if k.Idle {
+	if k.Idle || k.Holders {
 		report.Text = humanize.Number(killed, "connection was", "connections were") + " killed."
+	}
+	if k.Idle {
 		isBack, back = now.Refused > 0 || HasQueue(s), " Clients are still kept out."
 	}
 	if k.crew.spared > 0 {

@@ -49,7 +49,9 @@ func (s *Saved) add(other *Saved) {
 	switch {
 	case s.Kept.SameWrites(other.Kept):
 		s.Kept = sides.Merge(s.Kept, other.Kept)
-	case len(s.Kept.Transactions) == 0 && len(other.Kept.Transactions) > 0:
+	case len(s.Kept.Transactions) > 0:
+	// A restored node has no gcache until it runs, and only then shows which history the cluster goes on with.
+	case len(other.Kept.Transactions) > 0, s.Kept.History == "" && other.Kept.History != "":
 		s.Kept = other.Kept
 	}
 	for _, table := range other.Tables {

@@ -64,3 +64,13 @@ func TestAllFilesOfASideAreReadInAnyOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSaveBeforeARestoredNodeRanDoesNotHideItsHistory(t *testing.T) {
+	saved := func(history string) *Saved { return &Saved{Lost: &sides.Side{}, Kept: &sides.Side{History: history}} }
+	for _, order := range [][2]string{{"", "new"}, {"new", ""}} {
+		all := saved(order[0])
+		if all.add(saved(order[1])); all.Kept.History != "new" {
+			t.Errorf("%q: got the history %q", order, all.Kept.History)
+		}
+	}
+}

@@ -251,3 +251,23 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 		t.Error("it has kept the write-sets that it wrote apart, and would hand them on by IST")
 	}
 }
+
+func TestAJoinStopsWaitingWhenItsRealDonorsDie(t *testing.T) {
+	t.Parallel()
+	c := cluster.Start(t, 3)
+	console := hostConsole(t, c)
+	mustRun(console, "db3", Stop, "stopped at seqno")
+	awaitDown(console, "db3")
+	run := console.Start(t.Context(), allowed(console, "db3", Start))
+	for end := time.Now().Add(time.Minute); !c.Node(3).Running(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("db3 is not started")
+		}
+	}
+	c.Node(1).Crash()
+	c.Node(2).Crash()
+	// Left alone, the joiner would give up after pc.wait_prim_timeout, and the step would have failed.
+	if result := run.Result(); result.Stage != actions.NotYet || !c.Node(3).Running() {
+		t.Errorf("want the step to end while db3 still waits, got %+v", result)
+	}
+}

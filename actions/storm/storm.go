@@ -28,6 +28,8 @@ type Survey struct {
 	// Cure is the advice that the statement lacks an index, or nil. CuredOn is the node that has given it.
 	Cure    *indexadvice.Advice
 	CuredOn *model.Node
+	// IndexUnknown is true if advice was sought, and no node could give any.
+	IndexUnknown bool
 }
 
 // Look reads the nodes of a hint, and the ProxySQLs in front of them.
@@ -44,17 +46,26 @@ func (v *Survey) SeekIndex(ctx context.Context, s *model.Snapshot, by alter.Advi
 	}
 	ctx, cancel := context.WithTimeout(ctx, kill.Patience)
 	defer cancel()
+	v.IndexUnknown = true
 	// Without an account for EXPLAIN, only the node that runs a copy has its plan, even if that is full.
 	for _, n := range slices.Compact([]*model.Node{s.Node(v.Example.Node.ID), ExplainsOn(s, v.Example.Node.ID)}) {
 		if n == nil || !n.Up() || dialect.CrashesInExplain(&n.Sample.Server) {
 			continue
 		}
 		advice, err := by.Advise(ctx, indexadvice.Question{Node: n, Process: StatementOf(&v.Example), Awaits: true})
-		if err == nil && len(advice.Cures) > 0 {
-			v.Cure, v.CuredOn = advice, n
-			return
+		if err != nil || !isConclusive(advice) {
+			continue
 		}
+		if v.IndexUnknown = false; len(advice.Cures) > 0 {
+			v.Cure, v.CuredOn = advice, n
+		}
+		return
 	}
+}
+
+func isConclusive(a *indexadvice.Advice) bool {
+	isUnread := func(r indexadvice.Reason) bool { return r.Code == indexadvice.Unread }
+	return len(a.Cures) > 0 || (len(a.Reasons) > 0 && !slices.ContainsFunc(a.Reasons, isUnread))
 }
 
 // ExplainsOn returns the node that has run a statement, or another if that is full, or nil.

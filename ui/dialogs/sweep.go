@@ -155,9 +155,14 @@ func (p *sweepProposal) About(e *console.Env) (lines []string) {
 	case p.survey == nil:
 		return nil
 	case p.chosen().IsRule():
-		return append(digestLines(e, p.survey.Proxy.Digests), p.byHandLines(e)...)
+		lines = digestLines(e, p.survey.Proxy.Digests)
+	default:
+		lines = p.aboutKills(e)
 	}
-	return append(p.aboutKills(e), p.byHandLines(e)...)
+	if p.survey.IndexUnknown {
+		lines = append(lines, "Its plan could not be read, so it is unknown whether an index would cure it.")
+	}
+	return append(lines, p.byHandLines(e)...)
 }
 
 // toggle goes from one statement to all on its table for *, and from the narrow kill to the broad one for +, or back.
