@@ -33,7 +33,7 @@ const (
 // use is what the application does with a table.
 type use struct {
 	isSlow         bool // a crowd of statements on it is slow, or inTransactions is true
-	inTransactions bool // a slow transaction that has changed rows runs a statement on it
+	inTransactions bool // a slow transaction that has changed rows may run a statement on it
 	isWritten      bool
 }
 
@@ -52,14 +52,17 @@ func (all Copies) useOf(ctx context.Context, r *actions.Runner, name ddl.Name) (
 			return has || err != nil
 		}
 		table := quote.Literal(name.Table)
-		found.inTransactions = found.inTransactions || atLeast(1, "INNODB_TRX WHERE trx_rows_modified > 0 AND "+
-			"trx_started < NOW() - INTERVAL 1 SECOND AND INSTR(trx_query, "+table+")")
 		slow := "TIME >= 1"
 		if serverOf(c.Node).Flavour == model.FlavourMariaDB {
 			slow = "TIME_MS >= 200"
 		}
-		found.isSlow = found.isSlow || found.inTransactions ||
-			atLeast(crowd, "PROCESSLIST WHERE ID <> CONNECTION_ID() AND "+slow+" AND INSTR(INFO, "+table+")")
+		isCrowded := atLeast(crowd, "PROCESSLIST WHERE ID <> CONNECTION_ID() AND "+slow+" AND INSTR(INFO, "+table+")")
+		onTable := "INNODB_TRX WHERE INSTR(trx_query, " + table + ")"
+		// InnoDB's list is stale while somebody keeps reading it, and has only the start of a long statement.
+		isUnlisted := isCrowded && !atLeast(1, onTable)
+		found.inTransactions = found.inTransactions || isUnlisted ||
+			atLeast(1, onTable+" AND trx_rows_modified > 0 AND trx_started < NOW() - INTERVAL 1 SECOND")
+		found.isSlow = found.isSlow || found.inTransactions || isCrowded
 		found.isWritten = found.isWritten || atLeast(1, fmt.Sprintf(
 			"TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s AND UPDATE_TIME > NOW() - INTERVAL %.0f SECOND",
 			quote.Literal(name.Schema), table, unwrittenFor.Seconds()))

@@ -115,3 +115,26 @@ func TestTheLimitIsRaisedAsFarAsMemoryAllows(t *testing.T) {
 		}
 	}
 }
+
+func TestWhileALeakRefillsNoOtherHostIsBlamed(t *testing.T) {
+	const spare, closedAt = 20, 20
+	refills := filledBy(0, func(second, connection int) int {
+		if connection >= spare && second >= closedAt {
+			return second - closedAt
+		}
+		return 60 + second
+	})
+	otherHost := func(_ int, _, b, _ *model.Node) {
+		for i := range b.Sample.Processes.Rows {
+			if p := &b.Sample.Processes.Rows[i]; p.ID >= 900 && p.ID < 900+spare {
+				p.Host = "web2:1"
+			}
+		}
+	}
+	for seconds, want := range map[int]string{closedAt - 2: "web1", closedAt + 12: ""} {
+		f := findingOf(diagnosed(Rules(), seconds, together(refills, otherHost, outgrown)), "turns-away")
+		if f.Blame.Host != want {
+			t.Errorf("after %d s: %q is blamed, want %q", seconds, f.Blame.Host, want)
+		}
+	}
+}

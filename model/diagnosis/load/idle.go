@@ -28,7 +28,7 @@ type idleList struct {
 // early to tell, it claims neither.
 func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (atWork bool) {
 	watched := list.at.Sub(v.Past.Spells.Note(rule.Spell{What: "idle " + list.user, About: n.ID}))
-	limits, unused := map[string]time.Duration{}, map[string]int{}
+	limits, unused, held := map[string]time.Duration{}, map[string]int{}, map[string]int{}
 	var idle, allUnused, usedSince int
 	unusedAfter := func(host string, watched time.Duration) time.Duration {
 		return max(v.Past.Idle.UnusedAfter(list.user, host, watched), list.least)
@@ -41,6 +41,7 @@ func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (at
 			limits[c.Host] = unusedAfter(c.Host, watched)
 		}
 		idle++
+		held[c.Host]++
 		switch {
 		case c.Idle >= limits[c.Host]:
 			unused[c.Host]++
@@ -49,7 +50,7 @@ func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (at
 			usedSince++
 		}
 	}
-	if 10*allUnused > idle {
+	if refills := leakRefills(v, n, list.at, held, unused); 10*allUnused > idle && !refills {
 		offerToClose(f, n, list, unused)
 		f.Blame.IdleFor = unusedAfter(f.Blame.Host, watched)
 		f.Blame.IdleForAll = unusedAfter("", watched)
@@ -64,6 +65,18 @@ func blameIdle(v *rule.View, n *model.Node, f *model.Finding, list idleList) (at
 	first := step.Harmless(fmt.Sprintf(text, mark.User(list.user), humanize.Span(f.Blame.IdleFor)))
 	step.Set(f, append(first, step.Of(f)...))
 	return false
+}
+
+// leakRefills reports whether the host that was leaking has just taken most connections again. Until those have been
+// idle for long enough, only the spare ones of a healthy pool look unused.
+func leakRefills(v *rule.View, n *model.Node, now time.Time, held, unused map[string]int) bool {
+	most, spells := overload.LeakingHost(held), &v.Past.Spells
+	leak, isNamed := rule.Spell{What: "leak " + most, About: n.ID}, most == overload.LeakingHost(unused)
+	hasLeaked := spells.Lately(leak, isNamed || spells.Lately(leak, false))
+	if isNamed || !hasLeaked {
+		return false
+	}
+	return now.Sub(spells.Note(rule.Spell{What: "refill " + most, About: n.ID})) < 2*model.LeastIdle
 }
 
 // offerToClose takes the unused connections by client host.
