@@ -102,7 +102,12 @@ func forEnd(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 		return byEnter("Enter shows how to undo what is left.", "undo", (*Walkthrough).showAlternative)
 	case m.Aborted:
 		return interaction{prompt: "The procedure was aborted before its end.", passive: true}
-	case len(m.Will)+len(m.ByHand)+len(m.Left)+len(m.Losses()) > 0:
+	case len(m.ByHand) > 0:
+		t := interaction{prompt: "Finished. What is left for you is listed below.", passive: true}
+		t.keys = map[string]func(*Walkthrough, *console.Console) tea.Cmd{}
+		t.addCopyKeys(m)
+		return t
+	case len(m.Will)+len(m.Left)+len(m.Losses()) > 0:
 		return interaction{prompt: "Finished. What is left for you is listed below.", passive: true}
 	}
 	return interaction{prompt: "Nothing left to do.", passive: true}
