@@ -60,8 +60,11 @@ func (all Copies) useOf(ctx context.Context, r *actions.Runner, name ddl.Name) (
 		onTable := "INNODB_TRX WHERE INSTR(trx_query, " + table + ")"
 		// InnoDB's list is stale while somebody keeps reading it, and has only the start of a long statement.
 		isUnlisted := isCrowded && !atLeast(1, onTable)
-		found.inTransactions = found.inTransactions || isUnlisted ||
-			atLeast(1, onTable+" AND trx_rows_modified > 0 AND trx_started < NOW() - INTERVAL 1 SECOND")
+		hasChanges := onTable + " AND trx_rows_modified > 0"
+		if !isCrowded { // quick ones are ordinary traffic
+			hasChanges += " AND trx_started < NOW() - INTERVAL 1 SECOND"
+		}
+		found.inTransactions = found.inTransactions || isUnlisted || atLeast(1, hasChanges)
 		found.isSlow = found.isSlow || found.inTransactions || isCrowded
 		found.isWritten = found.isWritten || atLeast(1, fmt.Sprintf(
 			"TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s AND UPDATE_TIME > NOW() - INTERVAL %.0f SECOND",
