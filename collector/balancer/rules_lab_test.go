@@ -333,7 +333,7 @@ func reachesPeers(t *testing.T, n *cluster.Node) {
 func endsUnused(t *testing.T, n *cluster.Node) {
 	s := startRuleSite(t, n)
 	session := s.session
-	leaked, begun := session("SET @v = 1", "SELECT @v"), session("BEGIN")
+	leaked, hasRead := session("SET @v = 1", "SELECT @v"), session("BEGIN", "SELECT id FROM t")
 	busy := session("SET @v = 1")
 	go func() { _, _ = busy.ExecContext(t.Context(), "DO SLEEP(60)") }()
 	holders := []*sql.Conn{
@@ -350,12 +350,12 @@ func endsUnused(t *testing.T, n *cluster.Node) {
 		ids[i] = all[i].ID
 	}
 	ended, err := s.client.EndUnused(t.Context(), ids, idleFor)
-	cluster.Must(t, errors.Join(err, begun.PingContext(t.Context()), fresh.PingContext(t.Context())))
+	cluster.Must(t, errors.Join(err, fresh.PingContext(t.Context())))
 	time.Sleep(2 * time.Second) // ProxySQL's threads end it at their next round
 	for _, conn := range holders {
 		cluster.Must(t, conn.PingContext(t.Context()))
 	}
-	if len(ended) != 1 || leaked.PingContext(t.Context()) == nil {
-		t.Errorf("ended %v, want only the leaked session", ended)
+	if len(ended) != 2 || leaked.PingContext(t.Context()) == nil || hasRead.PingContext(t.Context()) == nil {
+		t.Errorf("ended %v, want only the two leaked sessions", ended)
 	}
 }
