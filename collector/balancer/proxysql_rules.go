@@ -19,7 +19,8 @@ type Proxy interface {
 	// Sessions lists the clients that have a connection to a server, or wait for one.
 	Sessions(ctx context.Context) ([]Session, error)
 	// EndUnused ends those of some sessions that are idle for so long, without a table lock, GET_LOCK or a
-	// temporary table. The caller must know from the server that they have changed nothing. It may leave some for the next call.
+	// temporary table. The caller must know from the server that they have changed nothing. It may leave some
+	// for the next call.
 	EndUnused(ctx context.Context, ids []uint64, idleFor time.Duration) (ended []uint64, err error)
 	// Digests lists the statements of an account that have ended at least once, the most recent first. ProxySQL copies
 	// all digests for each call, and nobody else can use its admin port meanwhile.
