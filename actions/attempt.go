@@ -45,6 +45,7 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *inventory.Reading, own *At
 	}
 	if !a.hasFullDisk(s, n, r) {
 		errorlog.RefuteFullDisk(&a.Why)
+		s = withRoom(s, a.sufferer(s, n).ID)
 	}
 	a.cure = judge.Cure(s, a.sufferer(s, n).ID, a.Why.Effect, a.Why.Cure, a.Why.Otherwise)
 	return a
@@ -95,6 +96,16 @@ func (a *Attempt) hasFullDisk(s *model.Snapshot, n *model.Node, r *inventory.Rea
 		return judge.DiskFull(s, a.sufferer(s, n))
 	}
 	return !r.State.Disk.Known() || r.State.Disk.Value.Full()
+}
+
+// withRoom returns a snapshot without the full disk of a node, of which a newer reading knows better.
+func withRoom(s *model.Snapshot, id string) *model.Snapshot {
+	if len(s.Whole().FullDisks) == 0 {
+		return s
+	}
+	now := *s.Whole()
+	now.FullDisks = slices.DeleteFunc(slices.Clone(now.FullDisks), func(d model.FullDisk) bool { return d.Node == id })
+	return &now
 }
 
 // tellsOfFailure reports whether the outage of a server that no longer runs is a start that failed. One that was stopped

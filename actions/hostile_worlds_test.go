@@ -117,6 +117,15 @@ var states = map[string]func(*site){
 		s.stop(3)
 		s.readings[2].State.Leftovers.Value = []string{"sst_in_progress"}
 	},
+	"db3 has only a copy": func(s *site) {
+		s.stop(3)
+		state := s.readings[2].State
+		state.Empty, state.Grastate.Value, state.Hold, state.Flavour = true, nil, host.HoldFile("mariadb"), model.FlavourMariaDB
+		disk, _ := host.ParseDF("Filesystem\n/dev/vda 100 50 50 50% /\n")
+		data := &state.Data.Value
+		data.Copies, data.CopySizes = []string{earlierCopy}, map[string]int64{earlierCopy: 1}
+		data.ParentDisk, state.Disk.Value = disk, disk
+	},
 	"all are stopped": func(s *site) { s.stop(1, 2, 3) },
 	"db3 left last": func(s *site) {
 		s.stop(1, 2, 3)
@@ -148,6 +157,8 @@ var states = map[string]func(*site){
 		})
 	},
 }
+
+const earlierCopy = "/var/lib/mysql.galeratop-20260102T030405Z"
 
 func giveUpDB3(s *site) {
 	s.Partings = []model.Parting{{Known: model.PartingSeen, Sides: []model.PartedSide{

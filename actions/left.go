@@ -15,6 +15,8 @@ type LeftItem struct {
 	// Commands may be needed later, on the host of the node with this name.
 	Commands []host.ShellStep
 	Node     string
+	// Loss is the ID of the lost writes that it is about, if any. It is needless once they are restored or dismissed.
+	Loss string
 }
 
 func (item LeftItem) has(parts []string) bool {

@@ -44,3 +44,13 @@ func (r *Runner) DismissLosses(ctx context.Context, open []model.LostWrites) (er
 	}
 	return err
 }
+
+// EndedLosses returns the IDs of the cluster's lost writes that are no longer open.
+func (r *Runner) EndedLosses() (ids []string) {
+	for _, lost := range r.apart.Losses(r.Latest()) {
+		if lost.End != nil {
+			ids = append(ids, lost.ID)
+		}
+	}
+	return ids
+}

@@ -30,6 +30,8 @@ type HostOrder struct {
 	Logs     map[string]*splitbrain.Log
 	// Copied says that the node's data has been copied since it was last written to.
 	Copied bool
+	// Copy is the directory of the copy that is removed, or that is taken back and known to be whole.
+	Copy string
 	// Discard says that a person wants no copy before a start. The plan still asks for the words that say so.
 	Discard bool
 	// Contained says that the node was proven to have no write-set that the cluster lacks, before its new history.

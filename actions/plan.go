@@ -217,6 +217,8 @@ type Progress struct {
 	Step  int // index in the plan; -1 for the whole run
 	Stage Stage
 	Text  string // "gone after 0.4 s", "rolling back, about 20 s left"
+	// Alarm marks the news that something is gone on which the step depends. Even a brief display shows that at once.
+	Alarm bool
 }
 
 // Session describes the console that starts a run.

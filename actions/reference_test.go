@@ -37,6 +37,7 @@ func TestReferenceOfActions(t *testing.T) {
 	}
 	onHost := map[string]string{
 		service.HoldAtOnce: "Hold, when a side is chosen (`R`)", service.LiftHold: "Lift the hold of a member (`R`)",
+		service.TakeBack: "Put the earlier data back (`R`)", service.RemoveCopy: "Remove the oldest copy (`R`)",
 	}
 	for _, a := range service.Actions() {
 		onHost[a.ID] = a.Name

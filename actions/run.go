@@ -396,6 +396,16 @@ func (r *Run) Settle(step int, stage Stage, text string) {
 	r.Publish(Progress{Step: step, Stage: stage, Text: text})
 }
 
+// Alarm publishes urgent news of a step, which stays at its stage.
+func (r *Run) Alarm(step int, text string) {
+	if stage := r.stage(step); stage == Running || stage == Verifying {
+		r.Publish(Progress{Step: step, Stage: stage, Text: text, Alarm: true})
+	}
+}
+
+// SettleAs ends the wait for a step's effect before that was seen, and gives the result a code.
+func (r *Run) SettleAs(step int, code, text string) { r.Settle(step, NotYet, r.stopAs(code, text)) }
+
 // verifying returns the steps whose effect has not been seen yet.
 func (r *Run) verifying() []int {
 	r.mutex.Lock()

@@ -12,7 +12,7 @@ func (r *Run) Watch(steps []int, timeout time.Duration, check func(step int) (St
 		for _, i := range steps {
 			stage, text := check(i)
 			if stage == Verifying {
-				r.Publish(Progress{i, stage, text})
+				r.Publish(Progress{Step: i, Stage: stage, Text: text})
 				open = append(open, i)
 				continue
 			}

@@ -164,7 +164,7 @@ func (c *Collector) Await(ctx context.Context) *model.Snapshot {
 // Run collects until the context ends. When it returns, every connection is
 // closed and every goroutine has ended, except one that a state file holds up.
 func (c *Collector) Run(ctx context.Context) {
-	ctx, cancel := context.WithCancel(access.ForMonitoring(ctx))
+	ctx, cancel := context.WithCancel(access.SharingAnswers(ctx))
 	a := newAssembler(ctx, c)
 	safe.Go(func() { a.rosterWorker.run(ctx) })
 	c.options.Handover.Load()

@@ -32,7 +32,9 @@ func (r *logReader) refresh(s *model.Snapshot, n *model.Node) {
 	if l.busy || !l.due.IsZero() {
 		return
 	}
-	if since, wanted := r.wantedSince(s, n, l); wanted {
+	if l.host != nil && l.host.Full() { // somebody is making room, and waits for the verdict
+		l.due, l.routine = l.began.Add(max(minRefresh, l.took*refreshShare/2)), true
+	} else if since, wanted := r.wantedSince(s, n, l); wanted {
 		pause := min(max(s.At.Sub(since)/refreshShare, minRefresh), maxRefresh)
 		l.due, l.routine = l.began.Add(max(pause, l.took*refreshShare)), true
 	} else if s.At.Sub(l.began) >= l.calmRefresh(s) {

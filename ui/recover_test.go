@@ -51,10 +51,10 @@ func (g *fakeGuide) Next() *steps.Move {
 
 func (*fakeGuide) Refresh(context.Context) {}
 
-func (g *fakeGuide) Read(_ context.Context, q *steps.Question, line func(node, text string)) {
+func (g *fakeGuide) Read(_ context.Context, q *steps.Question, line func(node string, p actions.Progress)) {
 	g.record("read %s %v", q.Need, q.Nodes)
 	for _, text := range g.prints {
-		line("db1", text)
+		line("db1", actions.Progress{Text: text})
 	}
 	time.Sleep(g.slow)
 	g.set(g.then)

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -71,6 +72,10 @@ func allAnswer(c *Case) actions.Check {
 		}
 	}
 	found := actions.Names(silent) + " " + humanize.Agree(len(silent), "does", "do") + " not answer, and may still be Primary"
+	if !slices.ContainsFunc(silent, func(n *model.Node) bool { return !judge.Stopped(c.Snapshot, n) }) {
+		found = actions.Names(silent) + " had no server when last seen, but this step has not read that; " +
+			"galeratop recover does"
+	}
 	out := actions.Unproven(text, found).RefusedAs("member-unreachable")
 	for _, n := range silent {
 		out.Waivers = append(out.Waivers, DeadWaiver(c.DeadName(n), c.DeadRisk(n)))

@@ -72,11 +72,6 @@ type lookedAgain struct{ node string }
 
 func (e lookedAgain) apply(c *Choices, _ time.Time) { delete(c.StartFailed, e.node) }
 
-// namedFounder says that an accidental founder was named as the side to keep, which decides nothing yet.
-type namedFounder struct{ node string }
-
-func (e namedFounder) apply(c *Choices, _ time.Time) { c.namedFounder = e.node }
-
 // choseSide says whose data is kept. Who is given up is stored for all consoles, and comes with the snapshot.
 type choseSide struct {
 	named        string
@@ -85,7 +80,7 @@ type choseSide struct {
 }
 
 func (e choseSide) apply(c *Choices, at time.Time) {
-	c.Keep, c.namedFounder, c.keptOutside = e.named, "", e.outside
+	c.Keep, c.keptOutside = e.named, e.outside
 	clear(c.Tried)
 	for _, id := range e.kept {
 		c.Agreed[steps.Order{Node: id, Action: opHold}], c.ownHolds[id] = at, true
@@ -121,6 +116,7 @@ func (e startedHistory) apply(c *Choices, _ time.Time) { c.contained = e.contain
 type stepEnded struct {
 	steps.Order
 	name    string // of its node
+	copyDir string // that it has removed
 	covers  []steps.Order
 	result  actions.Result
 	copies  bool // its first task was a copy of the data
@@ -131,7 +127,7 @@ type stepEnded struct {
 func (e stepEnded) apply(c *Choices, at time.Time) {
 	delete(c.Agreed, e.Order) // valid once: after a failure the operator decides
 	e.noteTried(c, at)
-	ignored := e.result.Stage == actions.NotYet
+	ignored := e.result.Stage == actions.NotYet && e.result.Code != service.CodeLostMeanwhile
 	switch {
 	case e.Action == service.Stop:
 		c.IgnoredStop[e.Node], c.StoppedAt[e.Node] = ignored, at
@@ -150,6 +146,9 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 		c.Copied[e.Node] = at
 	}
 	c.ownHolds[e.Node] = c.ownHolds[e.Node] || e.ownHold
+	if e.Action == service.RemoveCopy { // after a failure too, or it would be tried again and again
+		delete(c.Words, removalWords(e.copyDir))
+	}
 	if e.result.Stage == actions.Done {
 		e.noteDone(c, at)
 	}
@@ -181,6 +180,9 @@ func (e stepEnded) noteDone(c *Choices, at time.Time) {
 		delete(c.Words, service.UnsavedWords(e.name))
 		delete(c.Copied, e.Node)
 		delete(c.Way, e.Node)
+	case e.Action == service.TakeBack:
+		delete(c.Copied, e.Node)
+		delete(c.StartFailed, e.Node)
 	case founds(e.Order): // declarations about the cluster apply to this crash only
 		c.IgnoredBootstrap = false
 		c.OthersStopped = c.OthersStopped || !c.Words[allStoppedWords].At.IsZero()

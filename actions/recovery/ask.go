@@ -123,6 +123,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	}
 	m.Kind, m.Order, m.Node = steps.Act, &o, o.Node
 	m.Plan, m.Implied = w.plan(o), w.impliedWords()
+	w.keepNameForKeeping(&m)
 	if m.Plan.Refusal() == "" {
 		m.Agreed = w.agreed(o) && isHarmless(&m)
 		return &m
@@ -137,6 +138,15 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		return w.declareTogether(w.askWaiver(asked[0], &m), deadPhrases(asked))
 	}
 	return w.refusePlan(m)
+}
+
+// keepNameForKeeping lets the name of a node mean one thing where sides are at stake: that its data is kept. A step that
+// closes, stops or holds a node is then confirmed by the name of the cluster.
+func (w *world) keepNameForKeeping(m *steps.Move) {
+	atStake := w.open != nil || len(w.Choices.Losers) > 0 || w.Choices.Keep != ""
+	if atStake && m.Plan.Level == actions.LevelNode && m.Order.Action != service.Start {
+		m.Plan.Level, m.Plan.Word = actions.LevelCluster, m.Plan.Cluster
+	}
 }
 
 // refusePlan returns the refusal of a step's plan, or waits if a transfer that is running may be its cause.
@@ -161,6 +171,9 @@ func (w *world) agreed(o steps.Order) bool {
 	servesNobody := n != nil && (n.awaitsGroup() || n.state == nonPrimary)
 	if servesNobody && o.Action == service.Stop && n.abandoned {
 		return true // it was declared to stay stopped
+	}
+	if o.Action == service.RemoveCopy {
+		return w.declared(removalWords(w.copyOf(o)))
 	}
 	if _, stoppedHere := w.Choices.StoppedAt[o.Node]; stoppedHere && o.Action == opHold {
 		return true // the stop was confirmed, and the hold only makes it last

@@ -71,6 +71,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
 			e.Stale = "The last sample of the cluster is " + humanize.Span(age) + " old, which is too old to act on."
 		}
+		e.endedLosses = a.Runner.EndedLosses()
 		mayBeOut := len(s.Balancers) > 0 || slices.ContainsFunc(s.Nodes, judge.Rejects)
 		if audit := a.Runner.Options.Audit; audit != nil && mayBeOut {
 			// Without the journal nothing can be run, and each run says so.
@@ -182,17 +183,13 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 // choose keeps a side, and records which nodes were given up.
 func (a *Assistant) choose(asked *steps.Move, answer string) error {
 	w := newWorld(a.evidence().asShown())
-	name, insists := strings.CutPrefix(answer, keepOnly)
+	name := strings.TrimPrefix(answer, keepOnly)
 	keep, losers := w.resolveChoice(name)
 	if keep == "" {
 		return fmt.Errorf("%s is no longer on any side", model.Printable(name, 80))
 	}
 	if !slices.Equal(w.askSide(w.open).Question.Nodes, asked.Question.Nodes) {
 		return errors.New("the sides have changed since the question was shown; read it again")
-	}
-	if n := w.accidentalFounder(); n != nil && n.ID == keep && !insists {
-		a.remember(namedFounder{keep})
-		return nil
 	}
 	if err := a.Runner.GiveUp(losers); err != nil {
 		return err
@@ -260,8 +257,8 @@ func (a *Assistant) dependencies(m *steps.Move) []*model.Node {
 	return actions.WithDonors(s, model.NodesWhere(s.Nodes, needed))
 }
 
-// Ended records the result of a run and the host readings taken during it. Unless the run succeeded, the reading of its
-// node expires.
+// Ended records the result of a run and the host readings taken during it. The reading of its node expires if the run
+// has failed, or has changed what a poll does not measure again.
 func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*inventory.Reading) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -273,11 +270,14 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*inventor
 	if replaces(o) || o.Action == service.Start {
 		ended.name, ended.copies = m.Plan.Steps[0].Name, service.Copies(m.Plan)
 	}
+	if o.Action == service.RemoveCopy {
+		ended.copyDir = service.CopyOf(m.Plan)
+	}
 	a.remember(ended)
 	a.failed, a.lastTry = a.failed.after(o, result), lastTry{o, a.now(), result}
 	a.left = a.left.With(result.Left...)
 	switch {
-	case result.Stage != actions.Done:
+	case result.Stage != actions.Done, o.Action == service.RemoveCopy, o.Action == service.TakeBack:
 		a.expire(o.Node)
 	case replaces(o):
 		a.own.read, a.own.lines = "", nil

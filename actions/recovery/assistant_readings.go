@@ -19,7 +19,7 @@ import (
 )
 
 // Read performs a NeedRead or NeedPosition question. Failures show up in the next move.
-func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node, text string)) {
+func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node string, p actions.Progress)) {
 	s := a.Runner.Latest()
 	if s == nil {
 		return
@@ -66,9 +66,10 @@ func (a *Assistant) Refresh(ctx context.Context) {
 
 func isDue(s *model.Snapshot, n *model.Node, r *inventory.Reading, age time.Duration) bool {
 	if n.Up() {
-		return age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r)
+		isLoserUnread := s.GivenUp(n.ID) && wasCutShort(r)
+		return age > strayPollInterval && (isLoserUnread || service.FullDisk(r) != "")
 	}
-	busy := len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
+	busy := len(strayScripts(r)) > 0 || isLocked(r) || service.FullDisk(r) != "" || (r.State != nil && recovers(r))
 	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(s.Primaries()) == 0
 	expiresSoon := age > readingTTL/2 && age < readingTTL
 	return expiresSoon || (age > strayPollInterval && (busy || mayMeetOthers))
@@ -204,7 +205,7 @@ var overtaken = []string{
 var ownFailures = []string{"no-audit", actions.CodeBusy, actions.CodeReadOnly}
 
 // recoverPosition finds the position of a stopped server. It runs a regular plan, so that it is checked and audited.
-func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line func(node, text string)) {
+func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line func(node string, p actions.Progress)) {
 	e, err := a.Evidence()
 	if err != nil {
 		return
@@ -214,7 +215,7 @@ func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line fun
 	run := a.Runner.Start(ctx, plan)
 	for p := range run.Progress() {
 		if line != nil && p.Step >= 0 && p.Text != "" {
-			line(n.Name, p.Text)
+			line(n.Name, p)
 		}
 	}
 	result := run.Result()

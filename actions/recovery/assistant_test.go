@@ -98,7 +98,7 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 		{[]string{"db1"}, []string{"db3:3306"}},
 		{[]string{"db3"}, nil},
 		{[]string{"db3", "db2"}, []string{"db3:3306"}},
-		{[]string{"db3", keepOnly + "db3"}, []string{"db1:3306", "db2:3306"}},
+		{[]string{keepOnly + "db3"}, []string{"db1:3306", "db2:3306"}},
 	} {
 		a := newAssistant(t, strayBootstrap(), "")
 		for _, answer := range c.answers {
@@ -106,8 +106,8 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 			if !asksForSide(m) || m.Sides[0].Preferred == "" || m.Sides[1].Preferred != "" {
 				t.Fatalf("%q: want a preferred side, got %s, %+v", c.answers, signature(m), m.Sides)
 			}
-			if err := a.Answer(m, answer); err != nil {
-				t.Fatal(err)
+			if err := a.Answer(m, answer); (err != nil) != (answer == "db3") {
+				t.Fatalf("%q: %v", answer, err)
 			}
 		}
 		if got := a.Runner.Latest().GivenUpIDs(); !slices.Equal(got, c.losers) {
@@ -115,8 +115,8 @@ func TestANameKeepsItsSideAfterAnAccidentalBootstrap(t *testing.T) {
 		}
 		if m := a.Next(); c.losers != nil && !m.Agreed {
 			t.Errorf("%q: want no further answer before the stop, got %s", c.answers, signature(m))
-		} else if c.losers == nil && a.Answer(m, "db3") == nil {
-			t.Error("the founder's bare name is taken the second time")
+		} else if c.losers != nil && m.Plan.Word != m.Plan.Cluster && m.Plan.Level >= actions.LevelNode {
+			t.Errorf("%q: a node is given up by typing %q", c.answers, m.Plan.Word)
 		}
 	}
 }

@@ -42,6 +42,8 @@ type Evidence struct {
 	progress map[string]stageSince        // by node ID
 	garbds   map[string][]host.Arbitrator // by the host, for those of ArbitratorHosts that could be read
 	left     actions.LeftList             // by the steps so far
+	// endedLosses has the IDs of the lost writes that were restored or dismissed.
+	endedLosses []string
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
@@ -51,8 +53,6 @@ type Choices struct {
 	Words map[string]Declaration
 	// Keep is the ID of a node of the side to keep in a split brain.
 	Keep string
-	// namedFounder is the ID of an accidental founder that was named as the side to keep, and is asked about again.
-	namedFounder string
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
 	// They rejoin by SST only, no matter who is Primary later.
 	Losers []string

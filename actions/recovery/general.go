@@ -135,7 +135,7 @@ func healthy(w *world) *steps.Move {
 		Title: serving + " " + humanize.Agree(len(members), "is", "are") + " Synced in one Primary Component",
 	}
 	m.Found = append(m.Found, row("", "clients", "admitted by "+names(w.writers())+", going by settings and state"))
-	m.Will = slices.Concat(leftHolds(members), w.stillClosed(), w.leftToDo(w.left))
+	m.Will = slices.Concat(leftHolds(members), w.stillClosed(), w.leftToDo(w.stillLeft()))
 	var means []string
 	if len(behind) > 0 {
 		m.Title = serving + " " + humanize.Agree(len(members), "is", "are") + " in one Primary Component"

@@ -90,7 +90,7 @@ func (w *world) hostOrder(o steps.Order) actions.HostOrder {
 	n := w.find(o.Node)
 	return actions.HostOrder{
 		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
-		Attempts: w.Attempts, Logs: w.Logs, Copied: n.copied, Contained: n.contained,
+		Attempts: w.Attempts, Logs: w.Logs, Copied: n.copied, Contained: n.contained, Copy: w.copyOf(o),
 		Discard: w.declared(service.DiscardWords(n.Name)), Hold: n.startedByOther || w.wouldJoinLosers(n),
 	}
 }

@@ -65,6 +65,10 @@ func (w *world) locateEmptyAddress(m *steps.Move) {
 		m.Will = slices.Insert(m.Will, 0, "This line belongs there: "+line)
 		return
 	}
+	if cure := n.reading.State.BootstrapCure(); cure != "" {
+		m.Will = slices.Insert(m.Will, 0, cure)
+		return
+	}
 	m.Will = slices.Insert(m.Will, 0, "Remove whatever makes it bootstrap. Its option files need this line: "+line,
 		"To find them, run on its host: "+quote.ShellLine(host.AddressSearch))
 }

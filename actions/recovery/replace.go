@@ -99,8 +99,11 @@ func (j *rejoin) actWithCopy(order steps.Order, m steps.Move, lost service.LossV
 		next.Will, next.Lost, next.GivesUp, next.Question = decline.Will, decline.Lost, decline.GivesUp, decline.Question
 		next.Node = n.ID
 		next.Will = slices.Insert(next.Will, 0, copyElsewhere)
+		return j.offerRemoval(n, next)
 	case next.Question != nil && next.Question.Words == words: // an ordinary start asks for them itself
 		next.Will, next.Lost, next.GivesUp = slices.Insert(decline.Will, 0, copyElsewhere), decline.Lost, decline.GivesUp
+		next.Question = decline.Question
+		return j.offerRemoval(n, next)
 	}
 	return next
 }
@@ -169,6 +172,13 @@ func commandsOf(left actions.LeftList) (all []steps.ManualCommand) {
 		}
 	}
 	return all
+}
+
+// stillLeft leaves out the saved writes that somebody has dealt with while the recovery went on.
+func (w *world) stillLeft() actions.LeftList {
+	return slices.DeleteFunc(slices.Clone(w.left), func(item actions.LeftItem) bool {
+		return item.Loss != "" && slices.Contains(w.endedLosses, item.Loss)
+	})
 }
 
 // leftToDo lists what this recovery has left, and the copies of earlier ones, which take room until they are removed.

@@ -126,6 +126,9 @@ func (w *world) nameDecider(m *steps.Move) {
 	if newest.GivenUp == nil || !slices.Contains(slices.Concat(newest.GivenUp.Nodes...), n.Name) {
 		return
 	}
+	if n.parting != nil && newest.At.Before(n.parting.Since) { // it is of an earlier incident
+		return
+	}
 	who := cmp.Or(model.Printable(newest.GivenUp.By, 80), "somebody")
 	m.Title += " (" + who + " gave up " + n.Name + " at " + newest.At.Local().Format(time.DateTime) + ")"
 }

@@ -36,6 +36,7 @@ var Situations = []Situation{
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{readingID, "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
+	{"set-aside", "A node's data was set aside for an SST that cannot come", takeBack},
 	{"unheld", "Something else could start a node whose data differs", unheld},
 	{backupUnreadID, "A backup was restored", backupUnread},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},

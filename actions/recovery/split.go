@@ -52,10 +52,8 @@ func bootstrappedAlone(w *world) *steps.Move {
 	inSides := func(e model.Evidence) bool { return slices.Contains(sideVariables, e.Variable) }
 	m.Found = append(slices.DeleteFunc(slices.Clone(f.Evidence), inSides), m.Found...)
 	m.Means = humanize.Join(f.Title, m.Means)
-	if i := slices.Index(m.Question.Nodes, n.ID); i >= 0 && w.Choices.namedFounder == n.ID {
-		others := names(w.where(func(o *node) bool { return o != n }))
-		m.Title = "Give up " + others + "? You named " + n.Name + ", which started a cluster of its own"
-		m.Question.Text, m.Question.Answers[i] = "type what to keep", keepOnly+n.Name
+	if i := slices.Index(m.Question.Nodes, n.ID); i >= 0 {
+		m.Question.Answers[i] = keepOnly + n.Name
 	}
 	return m
 }

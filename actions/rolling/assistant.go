@@ -282,7 +282,7 @@ func (a *Assistant) isOpen() bool {
 }
 
 // Read does nothing: hosts are read by Refresh.
-func (*Assistant) Read(context.Context, *steps.Question, func(node, text string)) {}
+func (*Assistant) Read(context.Context, *steps.Question, func(node string, p actions.Progress)) {}
 
 // Invalidate drops the cached readings.
 func (a *Assistant) Invalidate(*steps.Move) {

@@ -61,8 +61,14 @@ func (t Tracker) Refresh(ctx context.Context, s *model.Snapshot) error {
 	}
 	defer session.Close()
 	marks, err := readMarks(ctx, session)
+	all := t.Store.Losses(s)
 	for _, lost := range open {
-		if slices.Contains(marks, restoredMark+lost.ID) {
+		// The nodes of a side have the same writes, and one may have been saved only after the restore was planned.
+		covers := func(l model.LostWrites) bool {
+			hasAll := l.First != "" && l.First == lost.First && l.Transactions >= lost.Transactions && !lost.Incomplete
+			return slices.Contains(marks, restoredMark+l.ID) && (l.ID == lost.ID || hasAll)
+		}
+		if slices.ContainsFunc(all, covers) {
 			lost.End = &model.LossEnd{Outcome: model.LossRestored, By: statefile.Who(), At: time.Now()}
 			_ = t.Store.AddLoss(s, lost) // it is stored later, and the ledger can be read again
 		}

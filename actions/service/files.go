@@ -46,7 +46,7 @@ var fileRows = []*hostRow{
 		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, copyChecks), tasks: []task{copyTask},
 		describe: describeCopy,
 		verify:   "Each file of the copy is compared with the original, by size and time.",
-		undo:     "Remove the copy by hand. galeratop never removes it.",
+		undo:     "Remove the copy by hand.",
 	},
 	{
 		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} rejoin by SST",
@@ -146,35 +146,21 @@ var moveStateTask = func() task {
 }()
 
 var removeCacheTask = func() task {
-	t := changeTask(cacheRemoval, cacheRemoved, "The saved view and the cached write-sets may not be those of the "+
-		"cluster.")
+	t := changeTask(cacheRemoval, hasEnded("The saved view and the cached write-sets are gone."),
+		"The saved view and the cached write-sets may not be those of the cluster.")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
 var removeEngineTask = func() task {
 	t := changeTask(func(c *hostCase) operations.Change { return operations.RemoveEngineFiles(&c.state().Data.Value) },
-		engineFilesRemoved, "The server cannot start with these files, and the SST provides new ones.")
+		hasEnded("The files that the server could not read are gone."), "The server cannot start with these files, and the SST provides new ones.")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
-func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
-	if why := c.unfinished(); why != "" {
-		return actions.Wrong, humanize.Sentence(why)
-	}
-	return actions.Done, "The files that the server could not read are gone."
-}
-
 func cacheRemoval(c *hostCase) operations.Change {
 	return operations.RemoveViewAndCache(&c.state().Data.Value, c.cachePath())
-}
-
-func cacheRemoved(c *hostCase) (actions.Stage, string) {
-	if why := c.unfinished(); why != "" {
-		return actions.Wrong, humanize.Sentence(why)
-	}
-	return actions.Done, "The saved view and the cached write-sets are gone."
 }
 
 func (c *hostCase) cachePath() host.Part[string] {

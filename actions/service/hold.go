@@ -53,7 +53,7 @@ func (c *hostCase) holds() bool {
 	if row.endsServer() {
 		return c.subject.order.Hold || c.lost(c.node.ID) || HasDiverged(c.Snapshot, c.node.ID)
 	}
-	return row.id == Hold || row.replaces || row.copies
+	return row.id == Hold || row.id == TakeBack || row.replaces || row.copies
 }
 
 // holdFile returns the files that the plan may write or remove, or "". It is the same for all its tasks.

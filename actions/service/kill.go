@@ -3,10 +3,10 @@ package service
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host/container"
 	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -44,20 +44,29 @@ var killRow = &hostRow{
 	undo:     undoStop,
 }
 
-// kill tries again in a restart loop: between two turns there is nothing to stop, and the runtime goes on.
 func kill(ctx context.Context, w *hostWork) error {
-	const tries, restartTime = 8, 2 * time.Second
-	for try := 1; ; try++ {
-		err := runOperation(operations.Kill)(ctx, w)
-		if !w.subject.initial.State.Server.Value.Loops || try == tries || errors.As(err, new(rejoinedError)) {
-			return err
+	if w.subject.loops() {
+		return endLoop(ctx, w)
+	}
+	return runOperation(operations.Kill)(ctx, w)
+}
+
+// endLoop kills a container until it stays stopped: between two turns there is nothing to stop, and the runtime goes on.
+// It asks only the runtime, since a command inside may hang.
+func endLoop(ctx context.Context, w *hostWork) error {
+	const limit, restartTime = time.Minute, 2 * time.Second
+	for end := time.Now().Add(limit); time.Now().Before(end); {
+		killErr := runOperation(operations.Kill)(ctx, w)
+		w.ran = slices.Compact(w.ran)
+		if errors.As(killErr, new(rejoinedError)) {
+			return killErr
 		}
-		time.Sleep(restartTime)
 		// Without an answer there is no proof that it still loops, and so no further kill.
-		if c, err := transport.InspectContainer(ctx, w.hosts.Transport, w.host); err != nil || c.Status == container.Stopped {
+		if stays, err := transport.StaysStopped(ctx, w.hosts.Transport, w.host, restartTime); stays || err != nil {
 			return err
 		}
 	}
+	return errors.New("its runtime keeps starting the container; take its restart policy away")
 }
 
 // longSilence is how long a server must be unresponsive before it may be killed: longer than a hiccup of the network,

@@ -266,7 +266,7 @@ func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.
 // toSalvage names each write, since the file of another node of that side may have them all.
 func toSalvage(saved *salvage.Saved, path string) actions.LeftItem {
 	all := saved.Lost.Transactions
-	var item actions.LeftItem
+	item := actions.LeftItem{Loss: cmp.Or(saved.Losses...)}
 	for _, t := range all {
 		item.Parts = append(item.Parts, fmt.Sprint(saved.Lost.History, t.Seqno, t.ID))
 	}

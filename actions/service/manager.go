@@ -23,6 +23,7 @@ var managedWays = map[string]managedWay{
 	LiftHold: {task: playbook.Hold},
 	ForceSST: {playbook.Rebuild, operations.Start}, ForceSSTWithCopy: {playbook.Rebuild, operations.Start}, ForceSSTAnew: {playbook.Rebuild, operations.Start},
 	Bootstrap: {playbook.Force, operations.Bootstrap}, MarkAndBootstrap: {playbook.Force, operations.Bootstrap}, MarkSafe: {task: playbook.Force},
+	TakeBack:       {task: playbook.Rebuild},
 	ClearLeftovers: {task: playbook.Rebuild}, bootstrapAnew: {playbook.Force, operations.Bootstrap},
 }
 

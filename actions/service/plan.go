@@ -36,7 +36,7 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 func newSubject(s *model.Snapshot, row *hostRow, o actions.HostOrder) *hostSubject {
 	subject := &hostSubject{
 		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*inventory.Reading{},
-		locks: map[string]*operations.Lock{}, outside: outsiders(s, row, o.Node),
+		locks: map[string]*operations.Lock{}, outside: outsiders(s, row, o.Node), members: otherMembers(s, o.Node),
 	}
 	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *inventory.Reading) int { return a.At.Compare(b.At) })...)
 	subject.initial = subject.readings[o.Node]

@@ -28,6 +28,9 @@ type regrouping struct {
 
 func (g *regrouping) through(usual transport.Through) transport.Through {
 	return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (code int, err error) {
+		if argv[0] == "true" { // the watch of the host is beside the step's commands, and not one of them
+			return 0, nil
+		}
 		g.mutex.Lock()
 		if g.done && argv[0] == "systemctl" && slices.Contains([]string{"stop", "kill"}, argv[1]) {
 			g.harms = append(g.harms, argv)

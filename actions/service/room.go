@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -78,8 +77,7 @@ func earlierCopies(data *host.Data, now time.Time) string {
 	if len(all) == 0 {
 		return ""
 	}
-	return ". Earlier copies take room: " + humanize.Some(all) + ". If nobody needs the oldest, run rm -r " +
-		strings.TrimSuffix(dirs[0], host.ElsewhereSuffix) + "*"
+	return ". Earlier copies take room: " + humanize.Some(all)
 }
 
 // growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy.

@@ -84,13 +84,10 @@ func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 	}
 	var reading safe.Group
 	for _, one := range nodes {
-		// The size of its data and the facts of its start bear only on the step of a bootstrap that starts it.
-		startsNow := one == n && subject.row.tasks[step].starts
-		var before *inventory.Reading
-		if subject.row.id == RecoverPosition || (subject.row.does.Elects() && !startsNow) {
-			before = subject.Reading(one.ID)
+		before, isDue := subject.toReread(one, step, r.Runner.Options.Clock())
+		if isDue {
+			reading.Go(func() { subject.addReadings(r.Runner.Hosts().Poll(ctx, one, before, r.Runner.Options.Clock)) })
 		}
-		reading.Go(func() { subject.addReadings(r.Runner.Hosts().Poll(ctx, one, before, r.Runner.Options.Clock)) })
 	}
 	reading.Wait()
 	c := newHostCase(r.Runner.Latest(), subject, r.Plan.Declared)
@@ -100,6 +97,25 @@ func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 	c.hosts = &r.Runner.Options.Hosts
 	return c, nil
 }
+
+// toReread says whether a host is read before a task, and which reading may lend that what has not changed.
+func (h *hostSubject) toReread(n *model.Node, step int, now time.Time) (before *inventory.Reading, isDue bool) {
+	const moment = time.Second
+	before, isOwn := h.Reading(n.ID), n.ID == h.order.Node
+	switch {
+	case isOwn && h.row.endsServer() && h.loops() && !n.Up(): // a command inside it may hang, and proves nothing
+		return nil, false
+	case isOwn && (h.row.copies || h.row.replaces || h.announcedSST):
+		return nil, true
+	case isOwn && h.row.tasks[step].starts: // Puppet may just have changed what that start does
+		return before.ForNewStart(), true
+	case h.row.id == RecoverPosition || h.row.does.Elects(): // the locks show that nobody else has begun since
+		return before, before == nil || now.Sub(before.At) > moment
+	}
+	return nil, true
+}
+
+func (h *hostSubject) loops() bool { return h.initial != nil && h.initial.State.Server.Value.Loops }
 
 func pollHost(ctx context.Context, r *actions.Run, subject *hostSubject) {
 	ctx, cancel := context.WithTimeout(ctx, actions.InspectTimeout)
@@ -114,12 +130,22 @@ const notRun = "The step was not run."
 // execute runs one task, after rereading the hosts and rechecking the plan.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
+	ctx, stop := watching(ctx, r, subject, step)
+	defer stop()
+	out := runStep(ctx, r, subject, step)
+	if lost := lossOf(ctx); lost != nil && out.Stage != actions.Done {
+		out.Stage, out.Code, out.Text = actions.NotYet, CodeLostMeanwhile, lost.result()
+	}
+	return out
+}
+
+func runStep(ctx context.Context, r *actions.Run, subject *hostSubject, step int) actions.Outcome {
 	row := subject.row
 	if err := lock(ctx, r, subject); err != nil {
 		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: humanize.Join(notRun, err.Error())}
 	}
 	c, err := awaitUnit(ctx, r, subject, step)
-	if errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.Canceled) || ctx.Err() != nil {
 		return actions.Outcome{Stage: actions.Stopped, Text: "The step was not run, since it was cancelled while it " +
 			"waited."}
 	}
@@ -151,7 +177,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 			out.Stage, out.Text = actions.Wrong, err.Error()
 		}
 	}
-	if out.Stage == actions.Wrong && row.tasks[step].starts && row.id != Restart {
+	if out.Stage == actions.Wrong && row.tasks[step].starts && row.id != Restart && ctx.Err() == nil {
 		r.Runner.RecordRefusal(c.node, c.attemptName(), c.reading(), out.Text)
 	}
 	return out
@@ -170,12 +196,7 @@ func (w *hostWork) runTask(ctx context.Context, t *task) error {
 		return t.run(ctx, w)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	var reporting safe.Group
-	defer reporting.Wait()
 	defer cancel()
-	if t.starts {
-		reporting.Go(func() { w.watchStart(ctx, cancel) })
-	}
 	safe.Go(func() {
 		select {
 		case <-w.run.Stopping():
@@ -276,7 +297,9 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	for _, i := range steps {
 		t := &subject.row.tasks[i]
 		deadline := time.NewTimer(cmp.Or(t.timeout, r.Runner.Options.VerifyTimeout))
-		watchTask(ctx, r, subject, i, deadline)
+		watched, stop := watching(ctx, r, subject, i)
+		watchTask(watched, r, subject, i, deadline)
+		stop()
 		deadline.Stop()
 	}
 }
@@ -284,15 +307,25 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 // pollInterval is how often the host is polled during verification.
 const pollInterval = 2 * time.Second
 
+// needsNoLook reports whether the first verdict on a task can do without another reading of the host: the task has read
+// it, or a server that has started shows the effect itself.
+func (h *hostSubject) needsNoLook(t *task) bool {
+	wasHeld := h.Reading(h.order.Node).State.Hold != "" // that reading must not outlast the hold
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	hasStarted := t.starts && h.failure == "" && h.row.id != Restart
+	return h.row.id == RecoverPosition || (hasStarted && !wasHeld)
+}
+
 func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step int, deadline *time.Timer) {
 	t := &subject.row.tasks[step]
 	var looked time.Time
-	if subject.row.id == RecoverPosition { // its task has read the host
+	if subject.needsNoLook(t) {
 		looked = time.Now()
 	}
 	for {
 		_, news := r.Runner.Observed()
-		if now := time.Now(); now.Sub(looked) >= pollInterval {
+		if time.Since(looked) >= pollInterval {
 			pollHost(ctx, r, subject)
 			looked = time.Now()
 		}
@@ -315,9 +348,12 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 			r.Settle(step, stage, text)
 			return
 		}
-		r.Publish(actions.Progress{Step: step, Stage: stage, Text: text})
+		r.Publish(subject.progress(step, text))
 		select {
 		case <-news:
+		case <-ctx.Done():
+			r.SettleAs(step, CodeLostMeanwhile, lossOf(ctx).result())
+			return
 		case <-r.Stopping():
 			r.Settle(step, actions.NotYet, "The step was cancelled, but it may continue on the host. "+text)
 			return

@@ -64,8 +64,8 @@ type task struct {
 // hostRows lists every operation in menu order.
 var hostRows = slices.Concat(serviceRows, fileRows, bootstrapRows)
 
-// allRows also has the one that no menu shows.
-var allRows = append(slices.Clip(hostRows), liftRow)
+// allRows also has those that no menu shows.
+var allRows = slices.Concat(hostRows, []*hostRow{liftRow}, keptCopyRows)
 
 func hostRowOf(id string) *hostRow {
 	return lists.Find(allRows, func(r *hostRow) bool { return r.id == id })
@@ -103,6 +103,7 @@ type hostSubject struct {
 	order   actions.HostOrder
 	before  *model.Node // when the plan was first made
 	outside []string    // see actions.Plan
+	members []string    // the IDs of the other nodes that were in a Primary Component then
 	stamp   string      // planning time, used in the names of backups
 	// announcedSST is set if the plan has said from the start that its node may get an SST.
 	announcedSST bool
@@ -118,6 +119,7 @@ type hostSubject struct {
 	initial     *inventory.Reading            // of the node, when the plan was first made
 	begun       bool                          // a task has started
 	joinsGroup  bool                          // that task has started the server to join a Primary Component
+	trouble     string                        // what the watch of that task has found
 	startedAt   time.Time                     // when the last command started
 	failure     string                        // the last command's error
 	mayStillRun bool                          // despite that error

@@ -126,7 +126,7 @@ const startShows = 20 * time.Second
 func joined(c *hostCase) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.startedAt) {
 		if !c.node.Synced() {
-			return c.stillJoining(c.node.Name + " answers, and is still joining (" + nodes.StateText(c.node) + ").")
+			return actions.Verifying, c.node.Name + " answers, and is still joining (" + nodes.StateText(c.node) + ")."
 		}
 		c.arrival = c.expectedArrival()
 		return actions.Done, c.syncedText()
@@ -143,7 +143,7 @@ func joined(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); gone && why != "" && r.At.Sub(c.startedAt) > startShows {
 		return actions.Wrong, humanize.Join(c.notRunning(), "Its start was cut off.", why)
 	}
-	return c.stillJoining(cmp.Or(whyStuck(c.Snapshot, c.node.ID), c.joinProgress()))
+	return actions.Verifying, cmp.Or(whyStuck(c.Snapshot, c.node.ID), c.joinProgress())
 }
 
 func (c *hostCase) syncedText() string {

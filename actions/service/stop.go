@@ -16,7 +16,7 @@ const startingGrace = 3 * time.Second
 
 // killIfDeaf returns the commands that follow a stop which a starting server ignores; nil for any other server.
 func (c *hostCase) killIfDeaf() []string {
-	if !c.state().Server.Value.Starting || c.node.Up() {
+	if starting := c.state().Server.Value.Starting || c.subject.loops(); !starting || c.node.Up() {
 		return nil
 	}
 	lines, _ := c.commands(operations.Kill) // without one, it is an ordinary stop
@@ -38,14 +38,15 @@ func stop(ctx context.Context, w *hostWork) error {
 	brief, cancel := context.WithTimeout(ctx, startingGrace)
 	defer cancel()
 	err := runOperation(operations.Stop)(brief, w)
-	if err == nil || brief.Err() == nil || ctx.Err() != nil {
+	isOver := err == nil || brief.Err() == nil
+	if ctx.Err() != nil || errors.As(err, new(rejoinedError)) || (isOver && !w.subject.loops()) {
 		return err
 	}
 	// A server that has got ready meanwhile acts on the stop, and shuts down in order.
 	if n := w.run.Runner.Latest().Node(w.node.ID); n == nil || (n.Sample != nil && n.Sample.At.After(w.At)) {
 		return nil
 	}
-	if err = runOperation(operations.Kill)(ctx, w); errors.As(err, new(rejoinedError)) {
+	if err = kill(ctx, w); errors.As(err, new(rejoinedError)) {
 		return nil // the kill was not sent, and the stop is awaited as above
 	}
 	return err

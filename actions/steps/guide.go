@@ -25,7 +25,7 @@ type Guide interface {
 	// Refresh rereads hosts before their readings go stale.
 	Refresh(context.Context)
 	// Read inspects hosts or recovers positions. line receives server output and may be called concurrently.
-	Read(ctx context.Context, q *Question, line func(node, text string))
+	Read(ctx context.Context, q *Question, line func(node string, p actions.Progress))
 	// Answer takes the user's answer to the move's question. The error explains what is expected.
 	Answer(m *Move, text string) error
 	// Invalidate marks the data a move depends on as stale.

@@ -3,6 +3,7 @@ package host
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -17,6 +18,8 @@ const (
 	copyMark        = ".galeratop-"
 	stampLayout     = "20060102T150405Z"
 	ElsewhereSuffix = ".elsewhere" // after the name of the first
+	// ReplacedSuffix follows the name of a copy that was taken back. That directory has what the failed start had left.
+	ReplacedSuffix = ".replaced"
 	// CopyDirSuffix names a link beside the data directory, to the last other directory that took a copy.
 	CopyDirSuffix = ".galeratop-copies"
 )
@@ -133,6 +136,11 @@ func (r *Reader) copiesInTheWay(d *Data) map[string]int64 {
 		}
 	}
 	return sizes
+}
+
+// OldestInTheWay returns the first copy whose removal would make room, or "".
+func (d *Data) OldestInTheWay() string {
+	return strings.TrimSuffix(cmp.Or(slices.Sorted(maps.Keys(d.CopySizes))...), ElsewhereSuffix)
 }
 
 // CopiedAt returns when a copy was begun, or the zero time for any other name.

@@ -40,31 +40,48 @@ func (d *Data) Movable() bool { return len(d.MovePlan.Renamed) > 0 && d.Reusable
 // Moved reports whether an earlier move has taken the data, or a part of it.
 func (d *Data) Moved() bool { return d.MovePlan.Resumes != "" }
 
+// ToTakeBack returns the copy that could become the data again, or "". The data directory must have none of its own,
+// and the copy must be known to be whole: by the files, or because the caller has compared it, which is then proved.
+func (s *State) ToTakeBack(proved func(dir string) bool) string {
+	d := &s.Data.Value
+	if d.MovePlan.complete {
+		return d.MovePlan.Resumes
+	}
+	isOverwritten := s.Empty || slices.Contains(s.Leftovers.Value, transferMark) || slices.Contains(s.Leftovers.Value, transferDir)
+	if saved := s.Grastate.Value; !isOverwritten || len(d.Copies) == 0 || !s.mayRename() || (saved != nil && saved.Exact()) {
+		return ""
+	}
+	if newest := strings.TrimSuffix(d.Copies[len(d.Copies)-1], ElsewhereSuffix); proved(newest) {
+		return newest
+	}
+	return ""
+}
+
 // MovePath returns where a move puts the data.
 func (d *Data) MovePath(stamp string) string { return cmp.Or(d.MovePlan.Resumes, d.CopyPath(stamp)) }
 
-// mayMove reports whether a rename is possible, and leaves a directory in which the server can start.
-func (s *State) mayMove(files Listing) bool {
+// mayRename reports whether all files of the engines can be renamed between the data directory and a copy.
+func (s *State) mayRename() bool {
 	d := &s.Data.Value
-	isEngines := func(file string) bool { return path.Dir(file) != "/" && engineFile.MatchString(path.Base(file)) }
 	switch {
 	case s.Flavour != model.FlavourMariaDB, s.Unit.Value.Contained: // their scripts may initialise a new database
 		return false
-	case !s.sstEffects().bringsFiles:
-		return false
 	case d.ParentDisk.mount == "", d.ParentDisk.mount != s.Disk.Value.mount:
 		return false
-	case len(d.Outside) > 0, len(d.Missed) > 0:
-		return false
-	case slices.ContainsFunc(d.Elsewhere, isEngines), len(files.only(isEngines)) > 0:
+	case len(d.Outside) > 0, len(d.Missed) > 0, len(s.sstEffects().empties) > 0, slices.ContainsFunc(d.Elsewhere, isOfEngine):
 		return false // InnoDB does not start with only some of its files
 	}
 	return usualTablespace.MatchString(s.nextOptions()["innodb_data_file_path"])
 }
 
+// isOfEngine reports whether a file in a directory other than the root is one of InnoDB or Aria.
+func isOfEngine(file string) bool {
+	return path.Dir(file) != "/" && engineFile.MatchString(path.Base(file))
+}
+
 // planMove returns the zero plan if the data must be copied.
 func (r *Reader) planMove(s *State, files Listing) (plan MovePlan) {
-	if !s.mayMove(files) {
+	if !s.mayRename() || len(files.only(isOfEngine)) > 0 {
 		return MovePlan{}
 	}
 	renames := map[string]bool{}
@@ -87,6 +104,9 @@ func (r *Reader) planMove(s *State, files Listing) (plan MovePlan) {
 		return MovePlan{}
 	}
 	plan.Resumes, plan.complete = r.earlierMove(&s.Data.Value, files, renames)
+	if !s.sstEffects().bringsFiles { // the server could not start; a move before a change of the method still counts
+		plan.Renamed, plan.Copied = nil, nil
+	}
 	return plan
 }
 
@@ -137,4 +157,9 @@ func (s *State) comesWithSST(file string, files Listing) bool {
 	_, indexed := files[stem+".index"]
 	isRelayLog := strings.Contains(stem, "relay") || stem[1:] == path.Base(s.nextOptions()["relay_log"])
 	return indexed && !isRelayLog && binlogSuffix.MatchString(file)
+}
+
+// LacksFilesForSST reports whether a move has taken the files that the server needs for its method of SST.
+func (s *State) LacksFilesForSST() bool {
+	return s.Data.Value.MovePlan.complete && s.nextOptions()["wsrep_sst_method"] == dumpMethod
 }

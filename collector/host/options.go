@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/settings"
@@ -223,4 +224,24 @@ func fileOptionsOf(text, source string) FileOptions {
 		o.Values[name] = secret.Value(name, model.Printable(value, valueLimit))
 	})
 	return o
+}
+
+// BootstrapCure says how to keep the next start from bootstrapping, if the cause is not an address. Else it is "".
+func (s *State) BootstrapCure() string {
+	_, inFiles := s.Options.Value.Values["wsrep_new_cluster"]
+	passed := s.Unit.Value.BootstrapArgument()
+	switch {
+	case settings.IsBootstrapAddress(strings.Trim(s.Options.Value.Values["wsrep_cluster_address"], `"' `)):
+		return ""
+	case passed != nil && s.Unit.Value.Command != "":
+		return humanize.Sentence(s.Unit.Value.Cure())
+	case passed != nil && passed.undo != "":
+		return "If no bootstrap is running, run on its host: " + passed.undo
+	case passed != nil:
+		return "Take " + passed.cause() + " out of " + passed.From + "."
+	case inFiles:
+		return "Remove the line wsrep_new_cluster. To find it, run on its host: " +
+			"grep -RHns 'wsrep.new.cluster' /etc/my.cnf /etc/my.cnf.d /etc/mysql"
+	}
+	return ""
 }

@@ -58,11 +58,27 @@ type clone struct {
 	fills, options []string
 }
 
-// HowToRead returns the commands that get rows out of a copy of this stopped server's data. There are none unless that
-// is a MariaDB outside a container.
+// readers are the programs that read a clone.
+type readers struct{ server, admin, dump string }
+
+var (
+	mariaDBReaders = readers{"mariadbd --no-defaults", "mariadb-admin --no-defaults", "mariadb-dump --no-defaults"}
+	// Without an option file, they load no Galera, and none of the settings of SET PERSIST.
+	mySQLReaders = readers{
+		"mysqld --no-defaults --loose-mysqlx=OFF --skip-log-bin --secure-file-priv=NULL",
+		"mysqladmin --no-defaults", "mysqldump --no-defaults --set-gtid-purged=OFF",
+	}
+)
+
+// HowToRead returns the commands that get rows out of a copy of this stopped server's data. There are none for a
+// container, whose host need not have a server.
 func (s *State) HowToRead(facts *Facts, copyDir string) []ShellStep {
-	if s.Flavour != model.FlavourMariaDB || s.Unit.Value.Contained || s.Data.Value.Container != "" {
+	if s.Unit.Value.Contained || s.Data.Value.Container != "" {
 		return nil
+	}
+	programs := mySQLReaders
+	if s.Flavour == model.FlavourMariaDB {
+		programs = mariaDBReaders
 	}
 	c := &clone{State: s, facts: facts, copy: copyDir}
 	c.addPlaces()
@@ -81,25 +97,25 @@ func (s *State) HowToRead(facts *Facts, copyDir string) []ShellStep {
 		steps = append(steps, ShellStep{Line: in(fill), Why: "Add what the server keeps outside its data directory."})
 	}
 	server := strings.Join(slices.Concat([]string{
-		`runuser -u nobody -- mariadbd --no-defaults --datadir="$PWD/data" --socket=../socket --tmpdir="$PWD"`,
+		"runuser -u nobody -- " + programs.server, `--datadir="$PWD/data" --socket=../socket --tmpdir="$PWD"`,
 		`--log-error="$PWD/error.log" --skip-networking --skip-grant-tables --skip-slave-start`,
 	}, c.options), " ")
 	// After a crash, only the binary log knows what was just committing. A first start commits that, and ends.
-	if _, logs := s.nextOptions()["log_bin"]; logs {
+	if _, logs := s.nextOptions()["log_bin"]; logs && s.Flavour == model.FlavourMariaDB {
 		server = "for first in --tc-heuristic-recover=COMMIT ''; do " + server + " $first; done"
 	}
-	const client = " --no-defaults -S socket"
+	const client = " -S socket"
 	return append(steps, ShellStep{
 		Why:  "Start a server on the clone. It cannot reach the live one's files, and logs to error.log there.",
 		Line: in("chown -hR nobody .", "{ "+server+" & }"),
 	}, ShellStep{
 		Why: "Dump the rows that you need. Put in your SCHEMA and TABLE; --where chooses rows.",
-		Line: in("mariadb-admin"+client+" --wait=9 ping",
-			"mariadb-dump"+client+" --no-create-info --skip-triggers --complete-insert --skip-add-locks "+
+		Line: in(programs.admin+client+" --wait=9 ping",
+			programs.dump+client+" --no-create-info --skip-triggers --complete-insert --skip-add-locks "+
 				"--skip-disable-keys SCHEMA TABLE >>~/kept-rows.sql"),
 	}, ShellStep{
 		Why:  "Stop that server, and remove the clone.",
-		Line: in("{ mariadb-admin"+client+" shutdown; cd ..; }", "rm -r "+dir),
+		Line: in("{ "+programs.admin+client+" shutdown; cd ..; }", "rm -r "+dir),
 	})
 }
 

@@ -13,6 +13,8 @@ var engineDirs = []string{
 	"aria_log_dir_path", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory",
 }
 
+const dumpMethod = "mysqldump"
+
 // sstEffects is what a node's method of SST does to its files.
 type sstEffects struct {
 	// empties has the directories besides that of the data in which it may delete anything, also what it does not know.
@@ -25,7 +27,7 @@ type sstEffects struct {
 func (s *State) sstEffects() sstEffects {
 	options := s.nextOptions()
 	method := options["wsrep_sst_method"]
-	if method == "mysqldump" {
+	if method == dumpMethod {
 		return sstEffects{}
 	}
 	var dirs []string

@@ -42,6 +42,7 @@ type Argument struct {
 	Transient bool `json:"passing,omitempty"`
 
 	variable string // of a container's environment that stands for it
+	undo     string // the command that removes a transient one, if that is known
 }
 
 // bootstraps reports whether the option bootstraps a cluster. The server also accepts unambiguous abbreviations.
@@ -258,6 +259,7 @@ type variable struct {
 	name, value string
 	from        string
 	transient   bool
+	undo        string // see Argument
 }
 
 func (v *variable) arguments() []Argument {
@@ -265,7 +267,7 @@ func (v *variable) arguments() []Argument {
 	for word := range strings.FieldsSeq(v.value) {
 		word = strings.TrimPrefix(unquoted(word), "$")
 		if strings.HasPrefix(word, "--") && !secret.InArgument(word) {
-			out = append(out, Argument{Text: model.Printable(word, lineLimit), From: v.from, Transient: v.transient})
+			out = append(out, Argument{Text: model.Printable(word, lineLimit), From: v.from, Transient: v.transient, undo: v.undo})
 		}
 	}
 	return out
@@ -309,7 +311,7 @@ func (r *Reader) environment(is map[string][]string) (environment, error) {
 		// This process runs in the unit, so systemd has already merged them.
 		for _, text := range r.facts.Environ {
 			name, value, _ := strings.Cut(text, "=")
-			env.set(&variable{name, value, name + " in the unit's environment", true})
+			env.set(&variable{name, value, name + " in the unit's environment", true, ""})
 		}
 		return env, nil
 	}
@@ -319,11 +321,12 @@ func (r *Reader) environment(is map[string][]string) (environment, error) {
 	}
 	for line := range strings.Lines(own) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		env.set(&variable{name, value, "systemd's environment, variable " + name + ": a bootstrap script is running or was interrupted", true})
+		from := "systemd's environment, variable " + name + ": a bootstrap script is running or was interrupted"
+		env.set(&variable{name, value, from, true, "systemctl unset-environment " + quote.Shell(name)})
 	}
 	for _, text := range quote.SplitShell(first(is["Environment"]), "").Words {
 		name, value, _ := strings.Cut(text, "=")
-		env.set(&variable{name, value, name + " in the unit's environment", false})
+		env.set(&variable{name, value, name + " in the unit's environment", false, ""})
 	}
 	for _, text := range is["EnvironmentFiles"] {
 		file, _, _ := strings.Cut(text, " (ignore_errors=")

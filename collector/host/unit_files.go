@@ -59,9 +59,9 @@ func (r *Reader) environmentFile(env *environment, file string) error {
 // readEnvironment parses NAME=VALUE lines. Other lines continue the previous value.
 func readEnvironment(env *environment, text, file string) {
 	passing := strings.HasPrefix(file, "/run/") || strings.HasPrefix(file, "/var/run/")
-	from := file
+	from, undo := file, ""
 	if passing {
-		from += ": galera_new_cluster is running or was interrupted"
+		from, undo = file+": galera_new_cluster is running or was interrupted", "rm "+quote.Shell(file)
 	}
 	var last *variable
 	for line := range strings.Lines(text) {
@@ -70,7 +70,7 @@ func readEnvironment(env *environment, text, file string) {
 		switch {
 		case line == "", strings.HasPrefix(line, "#"), strings.HasPrefix(line, ";"):
 		case is && variableName().MatchString(strings.TrimSpace(name)):
-			last = &variable{strings.TrimSpace(name), unquoted(value), from, passing}
+			last = &variable{strings.TrimSpace(name), unquoted(value), from, passing, undo}
 			env.set(last)
 		case last != nil:
 			last.value += " " + unquoted(line)

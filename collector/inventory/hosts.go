@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/galera"
 )
 
@@ -162,18 +163,28 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	if before != nil && before.State != nil && before.State.Data.Known() {
 		facts.CachedData, facts.Earlier = &before.State.Data.Value, before.State
 	}
-	r := &Reading{Node: n.ID}
+	r, ctx := &Reading{Node: n.ID}, access.SharingAnswers(ctx)
 	way := h.Transport.Bundled()
 	version := func() { r.Installed, r.InstalledErr = host.Installed(ctx, way, name) }
+	detected := make(chan struct{})
+	service := func() *operations.Service {
+		<-detected
+		return r.Service
+	}
 	parts := []func(){
 		func() { r.State, r.Err = host.Inspect(ctx, way, name, facts) },
-		func() { r.Service, r.ServiceErr = operations.Detect(ctx, way, name, facts.Flavour, h.Custom) },
+		func() {
+			defer close(detected)
+			r.Service, r.ServiceErr = operations.Detect(ctx, way, name, facts.Flavour, h.Custom)
+		},
+		func() { r.Manager = h.manager(ctx, way, n, service) },
 	}
 	if facts.Flavour != "" {
 		parts = append(parts, version)
 	} else if version(); transport.IsUnreachable(r.InstalledErr) {
 		r.State, r.Err, r.ServiceErr = host.UnknownState(name, r.InstalledErr), r.InstalledErr, r.InstalledErr
 		r.Service, parts = &operations.Service{Custom: h.Custom}, nil
+		r.Manager = h.manager(ctx, transport.Transport{}, n, nil) // without waiting for the host again
 	}
 	facts.Flavour = cmp.Or(facts.Flavour, r.Installed.Flavour)
 	r.Flavour = facts.Flavour
@@ -186,17 +197,10 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	if !n.Up() && r.State.Server.Value.Running {
 		readBehindRetries(ctx, way, name, facts, &r.State.Log.Value)
 	}
-	if transport.IsUnreachable(r.Err) {
-		way = transport.Transport{} // do not wait for it again
-	}
 	if r.Err == nil && r.Flavour != "" {
-		all.Go(func() {
-			own := preflight.Host{Transport: way, Name: name, Facts: facts, Release: r.Installed.Release}
-			r.readStart(ctx, own, before, now())
-		})
+		own := preflight.Host{Transport: way, Name: name, Facts: facts, Release: r.Installed.Release}
+		r.readStart(ctx, own, before, now())
 	}
-	r.Manager = h.manager(ctx, way, n, func() *operations.Service { return r.Service })
-	all.Wait()
 	r.At = now()
 	return r
 }
@@ -206,18 +210,31 @@ const startTTL = 20 * time.Second
 
 // readStart adds the facts of the next start, which a poll takes from the reading before if nothing has changed.
 func (r *Reading) readStart(ctx context.Context, own preflight.Host, before *Reading, now time.Time) {
-	if before != nil && before.Start != nil && now.Sub(before.Start.Around.At) < startTTL && r.sameServer(before) {
+	wasRead := before != nil && before.Start != nil
+	if wasRead && now.Sub(before.Start.Around.At) < startTTL && r.sameServer(before) {
 		r.Start, r.NoLock, r.NoHold = before.Start, before.NoLock, before.NoHold
 		r.CanSetMethod = before.CanSetMethod && len(r.State.Unit.Value.Arguments) == 0
 		return
 	}
 	var probe safe.Group
-	probe.Go(func() { r.NoLock = operations.CanLock(ctx, own.Transport, own.Name, own.Facts) })
-	probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
+	if !wasRead || cmp.Or(before.NoLock, before.NoHold) != nil { // a right that is withdrawn shows when it is used
+		probe.Go(func() { r.NoLock = operations.CanLock(ctx, own.Transport, own.Name, own.Facts) })
+		probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
+	}
 	probe.Go(func() { r.CanSetMethod = own.CanSetMethod(ctx, r.State, r.Service) })
 	r.Start = own.Read(ctx, r.State)
 	r.Start.Around.At = now
 	probe.Wait()
+}
+
+// ForNewStart returns the reading from which a poll takes the scan of the data, and no facts of a start. r may be nil.
+func (r *Reading) ForNewStart() *Reading {
+	if r == nil || r.Start == nil {
+		return nil
+	}
+	old := *r // readings are shared
+	old.Start = &preflight.Facts{Around: new(preflight.Around)}
+	return &old
 }
 
 // sameServer reports whether the package, the options and the process, which holds the ports, are those of before.

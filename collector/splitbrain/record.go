@@ -285,7 +285,7 @@ func (r *record) markEqual(s *model.Snapshot, ids []string, at time.Time) bool {
 
 // giveUp marks the losing side of every parting, and creates a parting if none was observed: a node declared lost may
 // have writes that the others lack. history stands in for that of a node which was never sampled.
-// The nodes in silent did not answer at the time.
+// The nodes in silent may have been running unseen at the time.
 func (r *record) giveUp(s *model.Snapshot, losers, silent []string, history string, at time.Time) bool {
 	changed := false
 	var told []string
@@ -295,7 +295,9 @@ func (r *record) giveUp(s *model.Snapshot, losers, silent []string, history stri
 			continue
 		}
 		changed, p.Decided = true, at
-		told = append(told, p.markLosers(s, losers)...)
+		if marked := p.markLosers(s, losers); len(p.keptNodes(s)) > 0 { // else it ends when one side is rebuilt
+			told = append(told, marked...)
+		}
 	}
 	next := parting{Since: at, Decided: at, Known: model.PartingDeclared}
 	names := []string(nil)

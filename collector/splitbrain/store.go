@@ -194,7 +194,8 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
 	logs := b.Logs()
 	history := keptHistory(s, losers, logs)
-	silent := model.IDs(model.NodesWhere(s.Nodes, func(n *model.Node) bool { return !n.Up() }))
+	// One whose host shows no server is given up as it is seen. Its log may end in a view, as after any crash.
+	silent := model.IDs(model.NodesWhere(s.Nodes, func(n *model.Node) bool { return !n.Up() && !judge.Stopped(s, n) }))
 	return b.decide(func(r *record) bool {
 		r.endPresumptions(s, logs) // this choice is made in view of what refutes them
 		settled := r.keepRows(s, losers, now)

@@ -51,12 +51,13 @@ func Changes(ctx context.Context) bool {
 
 type answersKey struct{}
 
-// ForMonitoring marks the reads of a collector. No action rests on them alone, so they may share recent answers.
-func ForMonitoring(ctx context.Context) context.Context {
+// SharingAnswers lets reads use each other's recent answers, and none from before this call. That suits one reading of
+// a host, and a collector: no action rests on its reads alone.
+func SharingAnswers(ctx context.Context) context.Context {
 	return context.WithValue(ctx, answersKey{}, new(sync.Map))
 }
 
-// AnswersOf returns where those answers are kept, or nil outside of monitoring.
+// AnswersOf returns where those answers are kept, or nil.
 func AnswersOf(ctx context.Context) *sync.Map {
 	answers, _ := ctx.Value(answersKey{}).(*sync.Map)
 	return answers

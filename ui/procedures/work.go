@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/ui/dialogs"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
@@ -43,9 +44,9 @@ func (w *Walkthrough) readHosts(s *console.Console, q *steps.Question, what stri
 	w.read = append(w.read, q.Nodes...)
 	g, ctx, lines := w.guide, s.Ctx, make(chan string)
 	return tea.Batch(w.advanceAfter(capital(q.Text), func() error {
-		g.Read(ctx, q, func(node, text string) {
+		g.Read(ctx, q, func(node string, p actions.Progress) {
 			select {
-			case lines <- node + ": " + model.Printable(text, 500):
+			case lines <- node + ": " + model.Printable(p.Text, 500):
 			case <-ctx.Done():
 			}
 		})

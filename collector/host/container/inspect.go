@@ -131,6 +131,13 @@ func (c *Container) Loops(now time.Time) bool {
 	return c.Restarts && c.Status != Stopped && (c.Status == Restarting || (c.Retries >= 2 && young))
 }
 
+// IsAboutToEnd reports whether it has only just begun another turn of its loop.
+func (c *Container) IsAboutToEnd(now time.Time) bool {
+	const shortTurn = 5 * time.Second
+	started, _ := time.Parse(time.RFC3339Nano, c.Started)
+	return c.Status == Running && c.Loops(now) && now.Sub(started) < shortTurn
+}
+
 // IsName reports whether both runtimes accept a name for a container.
 func IsName(name string) bool {
 	const alphanumeric = "abcdefghijklmnopqrstuvwxyz0123456789"

@@ -39,6 +39,8 @@ type Change struct {
 	elsewhere []string
 	// move is set if the change renames data into a copy.
 	move *host.MovePlan
+	// takesBack is the copy that becomes the data again, if any.
+	takesBack string
 }
 
 const changeTimeout = 30 * time.Second
@@ -113,6 +115,9 @@ func (c *Change) Apply(
 	stopped, err := c.checkStopped(r)
 	if err != nil {
 		return err
+	}
+	if c.takesBack != "" {
+		return c.applyTakeBack(r)
 	}
 	command := c.command(facts)
 	command.OnLine, command.Stopped = line, stopped
@@ -210,7 +215,7 @@ func (c *Change) checkFiles(r *target) error {
 	if err != nil {
 		return err
 	}
-	if c.removesNothing(names) {
+	if c.removesNothing(names) || c.takesBack != "" { // an SST may have left anything
 		return nil
 	}
 	// The files to be changed do not count as proof that this is a data directory.

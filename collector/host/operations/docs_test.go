@@ -169,7 +169,11 @@ esac`)
 	copied := Copy(&data, "20261123T120000Z")
 	data.MovePlan = host.MovePlan{Renamed: []string{host.GrastateFile, "app"}, Copied: []string{".key", "mysql"}}
 	moved := Move(&data, "20261123T120000Z")
-	for _, c := range append(moved.beforeMove("mysql"), moved.command(facts),
+	back := TakeBack(&data, moved.creates)
+	for _, c := range append(
+		slices.Concat(moved.beforeMove("mysql"), back.takeBackCommands("mysql", []string{".sst"}, []string{"app"})),
+		moved.command(facts), new(RemoveCopy(&data, moved.creates)).command(facts), removeEmpty(moved.creates),
+		transport.ReadingAs("mysql", "ls", "-1A", moved.creates),
 		new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql"),
 		transport.ReadingAs("mysql", "ls", "-1A", "/var/log/mysql"), host.ListCommand("mysql", data.Elsewhere...),
 		host.ListCommand("mysql", copied.creates+host.ElsewhereSuffix), transport.Reading("du", "-sk", copied.creates),

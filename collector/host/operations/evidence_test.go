@@ -13,14 +13,14 @@ import (
 
 func TestTheDocumentedSudoRulesLetTheCauseOfAnOutageBeRead(t *testing.T) {
 	log := t.TempDir() + "/commands"
-	way := fakeHost(t, `[ "$1" = sudo ] || exit 0 # it needs no rule
+	way := fakeHost(t, `[ "$1" != date ] || echo +0000
+[ "$1" = sudo ] || exit 0 # it needs no rule
 shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi
 if [ "$1" = sh ]; then echo "Sorry, user galeratop is not allowed to execute '$1' as $as on db9." >&2; exit 1; fi
 echo "$as $*" >>`+log+`
 case "$*" in
-"date +%z") echo +0000;;
 ps*) echo "1 Ss init";;
 "tail -c "*) echo "2026-01-05 10:00:00 0 [Note] Starting MariaDB 10.11.19 as process 77
 2026-01-05 10:00:01 0 [Note] WSREP: Member 1.0 (db9) requested state transfer from '*any*'. Selected 0.0 (db1)(SYNCED) as donor.

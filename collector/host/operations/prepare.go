@@ -123,7 +123,7 @@ func (s *Service) RecoveryCommands(state *host.State, facts host.Facts) []transp
 	copied, note := Copy(d, stamp), path.Join(d.Dir, hostnotes.File)
 	changes := []Change{
 		MarkSafe(d), MoveStateAside(d, stamp), RemoveState(d), RemoveViewAndCache(d, state.CachePath("")),
-		RemoveEngineFiles(d), Clear(d, state.PossibleLeftovers()), copied,
+		RemoveEngineFiles(d), Clear(d, state.PossibleLeftovers()), copied, RemoveCopy(d, copied.creates),
 	}
 	all := []transport.Command{
 		transport.Reading("ls", "-1A", d.Parent()),
@@ -144,6 +144,9 @@ func (s *Service) RecoveryCommands(state *host.State, facts host.Facts) []transp
 		}
 		moved := Move(&example, stamp)
 		all, changes = append(all, moved.beforeMove(owner)...), append(changes, moved)
+		back, some := TakeBack(&example, moved.creates), []string{"mysql"}
+		all = append(all, transport.ReadingAs(owner, "ls", "-1A", moved.creates), removeEmpty(moved.creates))
+		all = append(all, back.takeBackCommands(owner, some, some)...)
 	}
 	if ways := recoverArgs(facts); ways != nil {
 		all = append(all, transport.Command{Argv: ways[0]})

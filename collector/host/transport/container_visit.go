@@ -111,6 +111,21 @@ func InspectContainer(ctx context.Context, w Transport, name string) (*container
 	return e.Inspect(ctx)
 }
 
+// StaysStopped reports whether a node's container does not run at any time during a while.
+func StaysStopped(ctx context.Context, w Transport, name string, while time.Duration) (bool, error) {
+	first, err := InspectContainer(ctx, w, name)
+	for now, end := first, time.Now().Add(while); err == nil; now, err = InspectContainer(ctx, w, name) {
+		if now.Status != container.Stopped || now.Started != first.Started {
+			return false, nil
+		}
+		if time.Now().After(end) {
+			return true, nil
+		}
+		time.Sleep(while / 10)
+	}
+	return false, err
+}
+
 // helper returns the command line that runs a command in a helper, which follows it. Of the environment it passes on only
 // what finds programs and option files: the rest may be secret.
 func (e *Engine) helper(c *container.Container, options ...string) []string {
@@ -225,6 +240,9 @@ func (w Transport) ServerContainer(ctx context.Context, name string) (*container
 func (v *visit) look(ctx context.Context, e *Engine) (_ *container.Container, err error) {
 	if v.container == nil {
 		v.container, err = e.Inspect(ctx)
+	}
+	if err == nil && v.container.IsAboutToEnd(time.Now()) { // a command in it would end with it, or hang
+		v.container.Status = container.Restarting
 	}
 	return v.container, err
 }

@@ -98,6 +98,9 @@ func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, er
 	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Denied && !e.Begun && w.OnDenied != nil {
 		w.OnDenied(c)
 	}
+	if KindOf(err) == "" && errors.Is(err, context.DeadlineExceeded) {
+		err = lateError{name}
+	}
 	return out, err
 }
 

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -117,3 +118,23 @@ func (s *suspects) runProbe(ctx context.Context, w Transport, name string, h *su
 		delete(s.hosts, name)
 	}
 }
+
+// IsGone reports whether a host that is reached by ssh gives no answer within a limit. It enters no container.
+func (w Transport) IsGone(ctx context.Context, name string, limit time.Duration) bool {
+	if e := w.Engine(name); e != nil {
+		w, name = e.way, e.at
+	}
+	if w.last("ssh") < 0 || w.InContainer() {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	_, err := w.WithoutSudo().Run(ctx, name, Reading("true"))
+	return IsUnreachable(err) || errors.Is(err, context.DeadlineExceeded)
+}
+
+// lateError is the end of a caller's time, in a person's words.
+type lateError struct{ host string }
+
+func (e lateError) Error() string { return cmp.Or(e.host, "this host") + " did not answer in time" }
+func (lateError) Unwrap() error   { return context.DeadlineExceeded }

@@ -4,25 +4,28 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model/access"
 )
 
-// sudo writes three lines to the journal for each command, which adds up when cron runs a check every minute.
+// sudo takes longer than most commands, and writes three lines to the journal for each.
 var (
-	// forAnyUser are the beginnings of commands that tell any user the same, unless they fail.
+	// forAnyUser are the beginnings of commands that tell any user the same, unless they fail. ps, journalctl and
+	// my_print_defaults are not: they leave out in silence what a user may not see.
 	forAnyUser = []string{
-		"cat /proc/sys/net/", "grep -hE local_address", "ls -1 /run", "ls -1 /usr/", "systemctl show", "df -P",
-		"test -e ",
+		"cat /proc/sys/net/", "date +%z", "df -P", "grep -aoE ", "grep -hE local_address", "ls -1 /run", "ls -1 /usr/",
+		"ls -1A ", "readlink -f ", "stat -c ", "stat -L -c %d:%i /var/", "systemctl show", "test -e ",
 	}
-	// askedOften are those that several checks need at about the same time.
-	askedOften = []string{"my_print_defaults ", "mariadbd --version", "mysqld --version"}
+	// askedOften are those that several checks need at about the same time, and how long one stands for the next.
+	askedOften = map[string]time.Duration{
+		"my_print_defaults ": sameAnswerFor, "mariadbd --version": sameAnswerFor, "mysqld --version": sameAnswerFor,
+		"journalctl --no-pager -o short-iso ": time.Second,
+		"ps -A ":                              250 * time.Millisecond, // less than the pause before a second look
+	}
 )
 
-// sameAnswerFor is how long one of those stands for the next.
 const sameAnswerFor = 3 * time.Second
 
 type sharedAnswer struct {
@@ -31,24 +34,28 @@ type sharedAnswer struct {
 	out  *Output // nil after an error
 }
 
-// runSparingly runs a command of a monitor with as little sudo as it can.
+// runSparingly runs a command with as little sudo as it can.
 func (w Transport) runSparingly(ctx context.Context, name string, c Command) (*Output, error) {
-	answers, line := access.AnswersOf(ctx), strings.Join(c.Argv, " ")
+	if sudoEachTime := w.MakesRoot() && w.Logins == nil; !c.OnlyReads || !sudoEachTime {
+		return w.runUnlessSilent(ctx, name, c)
+	}
+	line := strings.Join(c.Argv, " ")
 	begins := func(start string) bool { return strings.HasPrefix(line, start) }
-	sudoEachTime := w.MakesRoot() && w.Logins == nil
-	switch {
-	case answers == nil, !c.OnlyReads, !sudoEachTime:
-	case slices.ContainsFunc(forAnyUser, begins):
+	if c.As == "" && !w.InContainer() && slices.ContainsFunc(forAnyUser, begins) {
 		if out, err := w.WithoutSudo().runUnlessSilent(ctx, name, c); err == nil || IsUnreachable(err) {
 			return out, err
 		}
-	case slices.ContainsFunc(askedOften, begins):
-		return w.runOrReuse(ctx, name, c, answers)
+	}
+	for start, lasts := range askedOften {
+		if begins(start) && access.AnswersOf(ctx) != nil {
+			return w.runOrReuse(ctx, name, c, lasts)
+		}
 	}
 	return w.runUnlessSilent(ctx, name, c)
 }
 
-func (w Transport) runOrReuse(ctx context.Context, name string, c Command, answers *sync.Map) (*Output, error) {
+func (w Transport) runOrReuse(ctx context.Context, name string, c Command, lasts time.Duration) (*Output, error) {
+	answers := access.AnswersOf(ctx)
 	// Admit may run the same command, and must not wait for this one.
 	if _, err := w.routeTo(ctx, name, c); err != nil {
 		return &Output{}, err
@@ -57,7 +64,7 @@ func (w Transport) runOrReuse(ctx context.Context, name string, c Command, answe
 	defer close(own.done)
 	stored, _ := answers.LoadOrStore(key, own)
 	if earlier, ok := stored.(*sharedAnswer); ok && earlier != own {
-		if out := earlier.await(ctx); out != nil {
+		if out := earlier.await(ctx, lasts); out != nil {
 			return out, nil
 		}
 		answers.Store(key, own)
@@ -69,8 +76,8 @@ func (w Transport) runOrReuse(ctx context.Context, name string, c Command, answe
 	return out, err
 }
 
-func (a *sharedAnswer) await(ctx context.Context) *Output {
-	left := sameAnswerFor - time.Since(a.at)
+func (a *sharedAnswer) await(ctx context.Context, lasts time.Duration) *Output {
+	left := lasts - time.Since(a.at)
 	select {
 	case <-a.done:
 		if a.out != nil && left > 0 {

@@ -21,7 +21,7 @@ func TestOnlyAMonitorReusesAnAnswerAndNotForLong(t *testing.T) {
 				t.Errorf("%d runs: %v", runs, err)
 			}
 		}
-		monitor := access.ForMonitoring(t.Context())
+		monitor := access.SharingAnswers(t.Context())
 		want(monitor, "db1", 1)
 		want(monitor, "db1", 1)
 		want(monitor, "db2", 2)

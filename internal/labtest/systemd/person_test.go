@@ -24,6 +24,7 @@ var wording = struct {
 	startLimit, down, confirmStart, finished, plan, lostItsAddress *regexp.Regexp
 
 	step, stepDone, replaces, noWrites, unlessKept, done *regexp.Regexp
+	noticed, takesBack, removesCopy                      *regexp.Regexp
 	stops, discard, optionFile, copyPath, liftsHold      *regexp.Regexp
 }{
 	move:    regexp.MustCompile(`(?m)^SITUATION`),
@@ -45,17 +46,20 @@ var wording = struct {
 	plan:           regexp.MustCompile(`(?i)refused|type shop`),
 	lostItsAddress: regexp.MustCompile(`no longer known|cannot be reached`),
 
-	step:       regexp.MustCompile(`^To do this`),
-	stepDone:   regexp.MustCompile(`(?m)^DONE: `),
-	replaces:   regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),
-	noWrites:   regexp.MustCompile(`(?i)\bno transactions\b`),
-	unlessKept: regexp.MustCompile(`^If you give up (.*?), you lose`),
-	done:       regexp.MustCompile(`^DONE`),
-	stops:      regexp.MustCompile(`^NEXT STEP (Stop|Give up)`),
-	discard:    regexp.MustCompile(`(?i)discard`),
-	optionFile: regexp.MustCompile(`option file|wsrep_cluster_address|wsrep_sst_donor`),
-	copyPath:   regexp.MustCompile(`/var/lib/mysql\.galeratop-[\w-]+`),
-	liftsHold:  regexp.MustCompile(`rm (-\w* )*\S+/galeratop-hold\.conf( ?(&&|;) (sudo )?systemctl daemon-reload)?`),
+	step:        regexp.MustCompile(`^To do this`),
+	noticed:     regexp.MustCompile(`(?m)no longer answers|just left|is gone|in vain|^(DONE|WRONG|NOT YET|STOPPED):|^Nothing was done`),
+	takesBack:   regexp.MustCompile(`Put the earlier data of \w+ back`),
+	removesCopy: regexp.MustCompile(`remove the copy of [\d :-]+\d`),
+	stepDone:    regexp.MustCompile(`(?m)^DONE: `),
+	replaces:    regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),
+	noWrites:    regexp.MustCompile(`(?i)\bno transactions\b`),
+	unlessKept:  regexp.MustCompile(`^If you give up (.*?), you lose`),
+	done:        regexp.MustCompile(`^DONE`),
+	stops:       regexp.MustCompile(`^NEXT STEP (Stop|Give up)`),
+	discard:     regexp.MustCompile(`(?i)discard`),
+	optionFile:  regexp.MustCompile(`option file|wsrep_cluster_address|wsrep_sst_donor`),
+	copyPath:    regexp.MustCompile(`/var/lib/mysql\.galeratop-[\w-]+`),
+	liftsHold:   regexp.MustCompile(`rm (-\w* )*\S+/galeratop-hold\.conf( ?(&&|;) (sudo )?systemctl daemon-reload)?`),
 }
 
 const (
@@ -123,7 +127,7 @@ func (o *obedient) heal() (stuck string) {
 // bootLatecomers gives power to the hosts whose time has come, and reports whether there were any.
 func (o *obedient) bootLatecomers() bool {
 	before := len(o.powered())
-	if time.Since(o.since) > 3*time.Second+o.story.bootGap {
+	if time.Since(o.since) > 3*time.Second+o.story.bootGap && time.Now().After(o.powerAt) {
 		o.boot(backSoon)
 	}
 	if served := o.clients.Served(o.since); !o.wrote && len(served) > 0 {
@@ -222,6 +226,9 @@ func (o *obedient) named(text string) []*systemd.Host {
 
 func (o *obedient) react() {
 	screen := o.plainText()
+	if o.seen != nil {
+		o.seen(screen)
+	}
 	move, prompt := newestMove(screen), wording.prompt.FindString(screen[o.read:])
 	say := func(words string) {
 		o.read, o.looked = len(screen), time.Now()
@@ -240,6 +247,7 @@ func (o *obedient) react() {
 		say(answer)
 		if wording.step.MatchString(prompt) {
 			o.cutDuringStep()
+			o.tellConfirmed()
 		}
 	case prompt != "":
 		if time.Since(o.looked) > 8*time.Second {
@@ -247,6 +255,12 @@ func (o *obedient) react() {
 		}
 	case wording.running.MatchString(move):
 		o.moved = time.Now()
+	}
+}
+
+func (b *blackout) tellConfirmed() {
+	if b.confirmed != nil {
+		b.confirmed()
 	}
 }
 

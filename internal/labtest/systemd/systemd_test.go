@@ -166,7 +166,11 @@ type blackout struct {
 	screen strings.Builder // of all runs of recover
 
 	emptied *systemd.Host // the person knows that it has no data to wait for
-	splits  bool          // the person makes a split brain, so the rows are compared only at the end
+	powerAt time.Time     // no host that is back soon boots earlier
+	// confirmed is told of each confirmed step, and seen of each look at the screen. Both may be nil.
+	confirmed func()
+	seen      func(screen string)
+	splits    bool // the person makes a split brain, so the rows are compared only at the end
 }
 
 func newBlackout(t *testing.T, lab *systemd.Lab) *blackout {

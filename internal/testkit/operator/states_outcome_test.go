@@ -106,6 +106,7 @@ const (
 	lostInSilence  fault = "rows are lost without a warning"
 	lostForGood    fault = "rows are lost, and no copy has them"
 	guessed        fault = "other data is kept without a question"
+	askedAgain     fault = "asked again to give up the same nodes"
 	needlessChoice fault = "asked for a side, although nothing has gone wrong"
 
 	// The limits that docs/recover.md lists.
@@ -132,6 +133,8 @@ func (o *outcome) fault(all []*outcome) fault {
 		return namedNotKept
 	case len(o.offered) > 0 && !o.before.contested():
 		return needlessChoice
+	case len(o.choices) > 1 && slices.ContainsFunc(o.choices[1:], func(s *state) bool { return len(s.rivals) == 0 }):
+		return askedAgain
 	}
 	if f := o.loss(); f != "" || o.asked {
 		return f

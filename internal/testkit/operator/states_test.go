@@ -55,6 +55,9 @@ var knownHistories = []string{
 	"alone db1, crash db2, alone db1",
 	"crash, wipe db1, restore db2",
 	"rsync, stop db3, stop db2, wipe db2, wipe db3",
+	"alone db1, crash db1",
+	"restore db1, crash",
+	"declared db1, restore db2, heal",
 }
 
 func TestStatesThatOnceWentWrongAreRecovered(t *testing.T) {

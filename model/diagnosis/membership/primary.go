@@ -187,7 +187,8 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 	if len(cut) == 0 || v.Discovering() || v.AnyPrimary() || len(away) == 0 || joining(v) {
 		return nil
 	}
-	names, gone := v.JoinNames(cut), v.JoinNames(away)
+	unseen := slices.DeleteFunc(slices.Clone(away), func(id string) bool { return judge.Stopped(v.Snapshot, v.Node(id)) })
+	names, gone := v.JoinNames(cut), v.JoinNames(unseen)
 	f := model.Finding{
 		Nodes: slices.Concat(cut, away), Evidence: append(statusEvidence(v, cut), connectionEvidence(v, away)...),
 		Title: fmt.Sprintf("%s %s all queries; %s cannot be reached, and may still be Primary",
@@ -195,15 +196,15 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 		Why: "The nodes that answer have lost the majority. The others may have crashed, hung, or still be the Primary Component " +
 			"behind a broken network; from here there is no way to know. Unreachable does not mean dead.",
 		Do: []string{
-			"Find out on their hosts whether " + gone + humanize.Agree(len(away), " runs", " run") + ", and whether an arbitrator does. Check from another network too.",
+			"Find out on their hosts whether " + gone + humanize.Agree(len(unseen), " runs", " run") + ", and whether an arbitrator does. Check from another network too.",
 			"Restore the network or start whatever is stopped; do not bootstrap anything.",
 			useRecovery,
 		},
-		Rivals: whySilent(v, v.NodesOf(away)...),
+		Rivals: whySilent(v, v.NodesOf(unseen)...),
 	}
-	if !slices.ContainsFunc(v.NodesOf(away), func(n *model.Node) bool { return !judge.Stopped(v.Snapshot, n) }) {
+	if len(unseen) == 0 {
 		f.Title = fmt.Sprintf("%s %s all queries; %s %s down", names, humanize.Agree(len(cut), "refuses", "refuse"),
-			gone, humanize.Agree(len(away), "is", "are"))
+			v.JoinNames(away), humanize.Agree(len(away), "is", "are"))
 		f.Why = "The nodes that answer have lost the majority. The hosts of the others show no server."
 		f.Do, f.Rivals = []string{useRecovery}, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/model/diagnosis/step"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/judge"
+	"github.com/galeratop/galeratop/model/settings"
 )
 
 // splitRules cover several simultaneous Primary Components; compare decides which of the three applies.
@@ -223,7 +224,14 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 	}
 	others := humanize.Some(rest)
 	evidence := sideEvidence(sides)
-	if address := n.Setting("wsrep_cluster_address"); address != "" {
+	causes := "an empty gcomm:// in an option file, a bootstrap unit, or configuration management."
+	cure := "Put the addresses of " + others + " into its wsrep_cluster_address"
+	address := n.Setting("wsrep_cluster_address")
+	if address != "" && !settings.IsBootstrapAddress(address) {
+		causes = "a bootstrap by hand, a bootstrap unit, or a leftover wsrep_new_cluster."
+		cure = "Remove what is left of that"
+	}
+	if address != "" {
 		evidence = append([]model.Evidence{rule.Reported(n, "wsrep_cluster_address", address)}, evidence...)
 	}
 	return []model.Finding{{
@@ -237,11 +245,8 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 			{Text: "Save the writes that only " + n.Name + " has, if clients have used it since it started. " +
 				"If those are the ones to keep, keep its side and give up the other."},
 			step.On(model.EffectRebuild,
-				"Stop "+n.Name+" and find out what bootstrapped it: an empty gcomm:// in an option file, "+
-					"a bootstrap unit, or configuration management.", n.ID),
-			step.On(model.EffectRebuild,
-				"Put the addresses of "+others+" into its wsrep_cluster_address, and remove grastate.dat, "+
-					"gvwstate.dat and galera.cache.", n.ID),
+				"Stop "+n.Name+" and find out what bootstrapped it: "+causes, n.ID),
+			step.On(model.EffectRebuild, cure+", and remove grastate.dat, gvwstate.dat and galera.cache.", n.ID),
 			step.Then("Start it normally, not as a bootstrap, so that it rejoins BY SST ONLY: " +
 				"IST could leave its own writes in place and still report Synced."),
 		},

@@ -56,7 +56,7 @@ func Line(s *model.Snapshot, width int) string {
 	if n == nil {
 		return ""
 	}
-	w, writes := n.Found.Work, "; "+describeWrites(s)
+	w, writes := n.Found.Work, "; "+DescribeWrites(s)
 	for figures := Figures(w); ; figures = figures[:len(figures)-1] {
 		text := []rune(n.Name + " " + string(w.Phase) + bar(w) + " " + strings.Join(figures, ", "))
 		if room := max(width-len(writes), 0); len(text) <= room || len(figures) == 1 {
@@ -65,8 +65,8 @@ func Line(s *model.Snapshot, width int) string {
 	}
 }
 
-// describeWrites names a donor that is locked, since its clients wait even while other members take writes.
-func describeWrites(s *model.Snapshot) string {
+// DescribeWrites names a donor that is locked, since its clients wait even while other members take writes.
+func DescribeWrites(s *model.Snapshot) string {
 	locked := model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return isLocked(s, n) })
 	switch {
 	case len(locked) > 0 && len(openToWrites(s)) > 0:

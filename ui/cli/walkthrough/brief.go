@@ -111,5 +111,5 @@ func isNews(p actions.Progress, silent time.Duration) bool {
 	if p.Stage == actions.Stopped {
 		return false // the result says why
 	}
-	return p.Stage > actions.Done || (p.Stage != actions.Done && silent >= progressInterval)
+	return p.Alarm || p.Stage > actions.Done || (p.Stage != actions.Done && silent >= progressInterval)
 }

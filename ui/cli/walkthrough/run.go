@@ -83,8 +83,10 @@ func (w *Walkthrough) printDetail(text string) {
 	}
 }
 
-func (w *Walkthrough) printNodeLine(node, text string) {
-	w.printDetail("  " + node + ": " + w.Mask(text))
+func (w *Walkthrough) printNodeLine(node string, p actions.Progress) {
+	if !w.Brief || p.Alarm {
+		w.Print("  " + node + ": " + w.Mask(p.Text))
+	}
 }
 
 // Prompt prints text and reads a line. It returns ErrLeft for q, and an empty line if a step cannot wait for the answer.
@@ -131,7 +133,7 @@ func (w *Walkthrough) Run(ctx, lasting context.Context) error {
 
 func (w *Walkthrough) walk(ctx context.Context) error {
 	for {
-		w.Guide.Refresh(ctx)
+		w.showingLife("the hosts are read again", func() { w.Guide.Refresh(ctx) })
 		if ctx.Err() != nil {
 			return ErrLeft
 		}
@@ -181,6 +183,9 @@ func (w *Walkthrough) showFolded(m *steps.Move) {
 
 // progressInterval is how often progress is printed while waiting.
 const progressInterval = 10 * time.Second
+
+// longestSilence is how long a step runs before it shows that it does.
+const longestSilence = 8 * time.Second
 
 // printOnce prints text unless it was just printed. During a wait it then prints line instead: once per
 // progressInterval while numbers change, and ever more rarely while nothing does, so that the text stays on the screen.
@@ -236,14 +241,18 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 	return w.answer(ctx, m, want+"; Enter looks again, q leaves:")
 }
 
-// read has the hosts read, and says what it waits for if that takes long.
 func (w *Walkthrough) read(ctx context.Context, q *steps.Question) {
+	w.showingLife(q.Text, func() { w.Guide.Read(ctx, q, w.printNodeLine) })
+}
+
+// showingLife does some work, and says what it waits for if that takes long.
+func (w *Walkthrough) showingLife(note string, work func()) {
 	ended := make(chan actions.Progress)
 	safe.Go(func() {
 		defer close(ended)
-		w.Guide.Read(ctx, q, w.printNodeLine)
+		work()
 	})
-	w.printProgress(ended, q.Text, nil)
+	w.printProgress(ended, note, nil)
 }
 
 func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) error {
@@ -356,7 +365,7 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		return nil
 	}
 	printed, last := time.Now(), actions.Progress{}
-	ended := w.printProgress(run.Progress(), "Ctrl-C leaves, but the step goes on", func(p actions.Progress) {
+	ended := w.printProgress(run.Progress(), "Ctrl-C leaves, and it goes on", func(p actions.Progress) {
 		if p == last || (w.Brief && !isNews(p, time.Since(printed))) {
 			return
 		}
@@ -436,8 +445,8 @@ func (w *Walkthrough) printProgress(news <-chan actions.Progress, note string, t
 		case <-grace:
 			return false
 		case <-redraw.C:
-			if took := time.Since(began); took >= progressInterval {
-				w.showProgress("still running, for " + humanize.Span(took) + "; " + note)
+			if took := time.Since(began); took >= longestSilence {
+				w.showProgress("still running, for " + humanize.Span(took) + "; " + w.clients() + note)
 			}
 		}
 	}

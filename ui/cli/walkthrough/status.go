@@ -51,3 +51,11 @@ func (w *Walkthrough) endStatus() {
 	}
 	w.status.shown = ""
 }
+
+// clients says what the clients have now, as the beginning of a list.
+func (w *Walkthrough) clients() string {
+	if w.Runner == nil || w.Runner.Latest() == nil {
+		return ""
+	}
+	return progress.DescribeWrites(w.Runner.Latest()) + "; "
+}
