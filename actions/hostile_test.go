@@ -38,7 +38,7 @@ var (
 	alters       = regexp.MustCompile(`ALTER (TABLE|USER)`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^no load balancer has to be told$|^append to galeratop.notes |` +
-		`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |mv -n -t|galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
+		`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |rename the files|galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
 		`^read its gcache|^write |^restore zz-galeratop|mysql_query_rules|` +
 		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )

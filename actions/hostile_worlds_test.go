@@ -120,7 +120,8 @@ var states = map[string]func(*site){
 	"db3 has only a copy": func(s *site) {
 		s.stop(3)
 		state := s.readings[2].State
-		state.Empty, state.Grastate.Value, state.Hold, state.Flavour = true, nil, host.HoldFile("mariadb"), model.FlavourMariaDB
+		state.Empty, state.Grastate.Value.Seqno = true, -1
+		state.Hold, state.Flavour = host.HoldFile("mariadb"), model.FlavourMariaDB
 		disk, _ := host.ParseDF("Filesystem\n/dev/vda 100 50 50 50% /\n")
 		data := &state.Data.Value
 		data.Copies, data.CopySizes = []string{earlierCopy}, map[string]int64{earlierCopy: 1}

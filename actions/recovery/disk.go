@@ -87,7 +87,11 @@ func heldUp(w *world) *steps.Move {
 		return nil
 	}
 	for _, n := range w.inState(isStopped, outside) {
-		if m := newRejoin(w).obstacle(n); m != nil {
+		m := newRejoin(w).obstacle(n)
+		if m != nil && (m.Code == "disk-full" || m.Code == "no-room-for-sst") {
+			return newRejoin(w).offerRemoval(n, m)
+		}
+		if m != nil {
 			return m
 		}
 	}

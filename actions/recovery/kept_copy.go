@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -53,20 +54,22 @@ func removalWords(copyDir string) string {
 	return "remove the copy of " + host.CopiedAt(copyDir).Local().Format(time.DateTime)
 }
 
-// offerRemoval adds to a move that lacks room for a copy the words that remove an older one. Once they are typed, it
+// offerRemoval adds to a move that lacks room the words that remove an older copy. Once they are typed, it
 // returns that step instead.
 func (j *rejoin) offerRemoval(n *node, short *steps.Move) *steps.Move {
 	oldest := n.reading.State.Data.Value.OldestInTheWay()
-	if oldest == "" {
+	if oldest == "" || n.state != isStopped {
 		return short
 	}
 	words := removalWords(oldest)
 	if !j.declared(words) {
-		short.Will = slices.Insert(short.Will, 0, "If nobody needs the rows in "+oldest+", type "+quoted(words)+".")
+		short.Will = slices.Insert(short.Will, 0, service.EarlierCopies(n.reading),
+			"If nobody needs the rows of the oldest, type "+quoted(words)+".")
+		short.Question = cmp.Or(short.Question, &steps.Question{Need: steps.NeedWords, Words: words, Text: "make room"})
 		short.Question.Answers = append([]string{words}, short.Question.Answers...)
 		return short
 	}
 	return j.act(steps.Order{Node: n.ID, Action: service.RemoveCopy}, steps.Move{
-		Title: "Remove " + oldest + " on " + n.Name, Found: short.Found, Means: "That makes room for a new copy.",
+		Title: "Remove " + oldest + " on " + n.Name, Found: short.Found, Means: "That makes room on its disk.",
 	})
 }

@@ -50,10 +50,9 @@ var takeBackTask = func() task {
 	t := changeTask(func(c *hostCase) operations.Change {
 		return operations.TakeBack(&c.state().Data.Value, c.toTakeBack())
 	}, hasEnded("The data is back, and the node is held."), "")
-	lines, takeBack := t.lines, t.run
+	takeBack := t.run
 	t.lines = func(c *hostCase) ([]string, error) {
-		own, err := lines(c)
-		return append(c.holdLines(), own...), err
+		return append(c.holdLines(), "rename the files of "+c.toTakeBack()+" into "+c.state().Data.Value.Dir), nil
 	}
 	t.run = func(ctx context.Context, w *hostWork) error {
 		if !w.state().Held() { // unlike before a stop, a hold that fails ends the step

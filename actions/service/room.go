@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/host"
@@ -63,21 +62,18 @@ func roomForCopy(c *hostCase) actions.Check {
 	if free >= preflight.WithMargin(need) {
 		return actions.Require(true, text, found)
 	}
-	return actions.Require(false, text, found+earlierCopies(&data.Value, c.reading().At)).RefusedAs("no-room-for-copy")
+	return actions.Require(false, text, found).RefusedAs("no-room-for-copy")
 }
 
-// earlierCopies names those whose removal would make room, the oldest first.
-func earlierCopies(data *host.Data, now time.Time) string {
-	dirs := slices.Sorted(maps.Keys(data.CopySizes))
-	all := make([]string, 0, len(dirs))
-	for _, dir := range dirs {
-		age := humanize.Span(now.Sub(host.CopiedAt(dir)))
-		all = append(all, fmt.Sprintf("%s (%s, %s old)", dir, humanize.Bytes(data.CopySizes[dir]), age))
+// EarlierCopies names those whose removal would make room, the oldest first.
+func EarlierCopies(r *inventory.Reading) string {
+	sizes := r.State.Data.Value.CopySizes
+	all := make([]string, 0, len(sizes))
+	for _, dir := range slices.Sorted(maps.Keys(sizes)) {
+		age := humanize.Span(r.At.Sub(host.CopiedAt(dir)))
+		all = append(all, fmt.Sprintf("%s (%s, %s old)", dir, humanize.Bytes(sizes[dir]), age))
 	}
-	if len(all) == 0 {
-		return ""
-	}
-	return ". Earlier copies take room: " + humanize.Some(all)
+	return "Earlier copies take room: " + humanize.Some(all) + "."
 }
 
 // growthBySST returns how many bytes more than now the data takes after the plan's SST, on the disk of the copy.

@@ -98,7 +98,7 @@ func (s *State) HowToRead(facts *Facts, copyDir string) []ShellStep {
 	}
 	server := strings.Join(slices.Concat([]string{
 		"runuser -u nobody -- " + programs.server, `--datadir="$PWD/data" --socket=../socket --tmpdir="$PWD"`,
-		`--log-error="$PWD/error.log" --skip-networking --skip-grant-tables --skip-slave-start`,
+		"--skip-networking --skip-grant-tables --skip-slave-start",
 	}, c.options), " ")
 	// After a crash, only the binary log knows what was just committing. A first start commits that, and ends.
 	if _, logs := s.nextOptions()["log_bin"]; logs && s.Flavour == model.FlavourMariaDB {
@@ -107,7 +107,7 @@ func (s *State) HowToRead(facts *Facts, copyDir string) []ShellStep {
 	const client = " -S socket"
 	return append(steps, ShellStep{
 		Why:  "Start a server on the clone. It cannot reach the live one's files, and logs to error.log there.",
-		Line: in("chown -hR nobody .", "{ "+server+" & }"),
+		Line: in("chown -hR nobody .", "{ "+server+" >error.log 2>&1 & }"),
 	}, ShellStep{
 		Why: "Dump the rows that you need. Put in your SCHEMA and TABLE; --where chooses rows.",
 		Line: in(programs.admin+client+" --wait=9 ping",

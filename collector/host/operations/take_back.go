@@ -12,7 +12,7 @@ import (
 // TakeBack makes a copy the server's data again, by renaming. What the data directory has now goes beside the copy.
 func TakeBack(d *host.Data, copyDir string) Change {
 	return Change{
-		Argv: []string{"mv", "-n", "-t", d.Dir, copyDir + "/*"}, dir: d.Dir, limit: copyTimeout,
+		Argv: []string{"mv", "-n", "-t", d.Dir}, dir: d.Dir, limit: copyTimeout,
 		takesBack: copyDir, creates: copyDir + host.ReplacedSuffix,
 	}
 }

@@ -264,6 +264,21 @@ func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 	}
 }
 
+func TestInPodmanACrashLoopIsEndedAtTheFirstTry(t *testing.T) {
+	l := startContainers(t)
+	l.configure(l.byExec())
+	l.Run("kill", "db1", "db2", "db3")
+	l.Create(l.Nodes[0], []string{"--restart=always"}, "--wsrep-new-cluster") // Galera refuses that after a crash
+	l.Run("start", "db1")
+	time.Sleep(5 * time.Second)
+	p := &labtest.Person{}
+	l.recover(p)
+	l.AwaitWhole()
+	if text := p.Text(); strings.Count(text, "Stop db1") != 1 || strings.Contains(text, "Kill the server") {
+		t.Errorf("want one stop:\n%s", text)
+	}
+}
+
 func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	l := startContainers(t)
 	// Both links at once, until db3 is started again. A cut in the middle of a view change leaves nobody Primary.

@@ -24,7 +24,7 @@ var wording = struct {
 	startLimit, down, confirmStart, finished, plan, lostItsAddress *regexp.Regexp
 
 	step, stepDone, replaces, noWrites, unlessKept, done *regexp.Regexp
-	noticed, takesBack, removesCopy                      *regexp.Regexp
+	noticed, takesBack                                   *regexp.Regexp
 	stops, discard, optionFile, copyPath, liftsHold      *regexp.Regexp
 }{
 	move:    regexp.MustCompile(`(?m)^SITUATION`),
@@ -46,20 +46,19 @@ var wording = struct {
 	plan:           regexp.MustCompile(`(?i)refused|type shop`),
 	lostItsAddress: regexp.MustCompile(`no longer known|cannot be reached`),
 
-	step:        regexp.MustCompile(`^To do this`),
-	noticed:     regexp.MustCompile(`(?m)no longer answers|just left|is gone|in vain|^(DONE|WRONG|NOT YET|STOPPED):|^Nothing was done`),
-	takesBack:   regexp.MustCompile(`Put the earlier data of \w+ back`),
-	removesCopy: regexp.MustCompile(`remove the copy of [\d :-]+\d`),
-	stepDone:    regexp.MustCompile(`(?m)^DONE: `),
-	replaces:    regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),
-	noWrites:    regexp.MustCompile(`(?i)\bno transactions\b`),
-	unlessKept:  regexp.MustCompile(`^If you give up (.*?), you lose`),
-	done:        regexp.MustCompile(`^DONE`),
-	stops:       regexp.MustCompile(`^NEXT STEP (Stop|Give up)`),
-	discard:     regexp.MustCompile(`(?i)discard`),
-	optionFile:  regexp.MustCompile(`option file|wsrep_cluster_address|wsrep_sst_donor`),
-	copyPath:    regexp.MustCompile(`/var/lib/mysql\.galeratop-[\w-]+`),
-	liftsHold:   regexp.MustCompile(`rm (-\w* )*\S+/galeratop-hold\.conf( ?(&&|;) (sudo )?systemctl daemon-reload)?`),
+	step:       regexp.MustCompile(`^To do this`),
+	noticed:    regexp.MustCompile(`(?m)no longer answers|just left|is gone|in vain|^(DONE|WRONG|NOT YET|STOPPED):|^Nothing was done`),
+	takesBack:  regexp.MustCompile(`Put the earlier data of \w+ back`),
+	stepDone:   regexp.MustCompile(`(?m)^DONE: `),
+	replaces:   regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),
+	noWrites:   regexp.MustCompile(`(?i)\bno transactions\b`),
+	unlessKept: regexp.MustCompile(`^If you give up (.*?), you lose`),
+	done:       regexp.MustCompile(`^DONE`),
+	stops:      regexp.MustCompile(`^NEXT STEP (Stop|Give up)`),
+	discard:    regexp.MustCompile(`(?i)discard`),
+	optionFile: regexp.MustCompile(`option file|wsrep_cluster_address|wsrep_sst_donor`),
+	copyPath:   regexp.MustCompile(`/var/lib/mysql\.galeratop-[\w-]+`),
+	liftsHold:  regexp.MustCompile(`rm (-\w* )*\S+/galeratop-hold\.conf( ?(&&|;) (sudo )?systemctl daemon-reload)?`),
 }
 
 const (
