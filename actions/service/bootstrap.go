@@ -34,7 +34,7 @@ var bootstrapRows = []*hostRow{
 		about: "for the most advanced node if grastate.dat does not mark it safe, as after a crash", level: actions.LevelCluster, allHosts: true,
 		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks,
 		lastChecks: []hostCheck{notMarkedYet, mayLift},
-		tasks:      []task{markTask, bootstrapTask},
+		tasks:      []task{markFirstTask, bootstrapTask},
 		describe:   describeBootstrap,
 		verify:     "grastate.dat is read again. " + bootstrapVerify, undo: undoStart,
 	},

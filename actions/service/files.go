@@ -127,6 +127,16 @@ var errNoChange = errors.New("nothing to change on its host")
 
 var markTask = changeTask(markSafe, isMarked, "")
 
+// markFirstTask has no reading of its own: the change checks its mark, and the next task reads the host anyway.
+var markFirstTask = func() task {
+	t := markTask
+	t.verify, t.run = nil, func(ctx context.Context, w *hostWork) error {
+		w.result = "safe_to_bootstrap is 1."
+		return markTask.run(ctx, w)
+	}
+	return t
+}()
+
 func markSafe(c *hostCase) operations.Change { return operations.MarkSafe(&c.state().Data.Value) }
 
 func clearLeftovers(c *hostCase) operations.Change {

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/secret"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
@@ -132,7 +133,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	ctx, stop := watching(ctx, r, subject, step)
 	defer stop()
-	out := runStep(ctx, r, subject, step)
+	out := runStep(access.SharingAnswers(ctx), r, subject, step)
 	if lost := lossOf(ctx); lost != nil && out.Stage != actions.Done {
 		out.Stage, out.Code, out.Text = actions.NotYet, CodeLostMeanwhile, lost.result()
 	}

@@ -70,6 +70,7 @@ func ReadEvidence(
 	switch {
 	case absent:
 		r.examine(h, server, dir, zone)
+		r.explainEnd(h, zone)
 	case h.FailedAsDonor():
 		r.backupLogs(h, dir, zone)
 	}
@@ -99,7 +100,11 @@ func (r *Reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir
 	if run == nil || !run.Joined && run.Donor != "" {
 		r.backupLogs(h, dir, zone)
 	}
-	if h.Gone && (run == nil || run.End == errorlog.Unended || run.End == errorlog.EndCrashed) {
+}
+
+// explainEnd asks the kernel about a server that has ended without a word.
+func (r *Reader) explainEnd(h *errorlog.Host, zone *time.Location) {
+	if run := h.LastRun(); h.Gone && (run == nil || run.End == errorlog.Unended || run.End == errorlog.EndCrashed) {
 		r.kernelLog(h, zone)
 	}
 }

@@ -81,6 +81,9 @@ func (r *Reader) failure(s *State) Part[Failure] {
 	h := &errorlog.Host{Log: s.Log.Value.Source}
 	h.AddLog(strings.Join(s.Log.Value.Lines, "\n"), zone)
 	r.examine(h, s.Server, s.DataDir, zone)
+	if run := h.LastRun(); run == nil || !run.Joined { // how a member has ended is no failed start
+		r.explainEnd(h, zone)
+	}
 	r.readPresent(h, s.DataDir, s.Disk)
 	return known(failureOf(h))
 }

@@ -44,7 +44,7 @@ func (c *analysis) copySize() (bytes int64, what string, exact bool) {
 	}
 	for _, d := range c.Around.Donors {
 		if d.Size.Known {
-			return WithMargin(d.Size.V), "the data of " + d.Name + ", " + humanize.Bytes(d.Size.V), true
+			return WithMargin(d.Size.V), "the data of " + d.Name + ", " + humanize.Bytes(d.Size.V) + " and a margin", true
 		}
 		if used := d.Disk.Value.Size - d.Disk.Value.Free; bytes == 0 && used > 0 {
 			bytes, what = WithMargin(used), "the data of "+d.Name+", at most "+humanize.Bytes(used)

@@ -51,9 +51,12 @@ func Changes(ctx context.Context) bool {
 
 type answersKey struct{}
 
-// SharingAnswers lets reads use each other's recent answers, and none from before this call. That suits one reading of
-// a host, and a collector: no action rests on its reads alone.
+// SharingAnswers lets reads use each other's recent answers, until a command changes something. That suits one reading
+// of a host, the checks of one step, and a collector, on whose reads alone no action rests.
 func SharingAnswers(ctx context.Context) context.Context {
+	if AnswersOf(ctx) != nil {
+		return ctx
+	}
 	return context.WithValue(ctx, answersKey{}, new(sync.Map))
 }
 

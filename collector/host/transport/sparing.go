@@ -20,22 +20,31 @@ var (
 	}
 	// askedOften are those that several checks need at about the same time, and how long one stands for the next.
 	askedOften = map[string]time.Duration{
-		"my_print_defaults ": sameAnswerFor, "mariadbd --version": sameAnswerFor, "mysqld --version": sameAnswerFor,
-		"journalctl --no-pager -o short-iso ": time.Second,
-		"ps -A ":                              250 * time.Millisecond, // less than the pause before a second look
+		"my_print_defaults ": sameAnswerFor, "mariadbd --version": time.Minute, "mysqld --version": time.Minute,
+		"journalctl --no-pager -o short-iso ": time.Second, "dmesg ": time.Second,
+		"ps -A ": 250 * time.Millisecond, // less than the pause before a second look
 	}
 )
 
-const sameAnswerFor = 3 * time.Second
+const (
+	sameAnswerFor = 3 * time.Second
+	// sameRefusalFor is longer, since each refusal is a line in someone's security log.
+	sameRefusalFor = time.Minute
+)
 
 type sharedAnswer struct {
 	done chan struct{}
 	at   time.Time
-	out  *Output // nil after an error
+	out  *Output // nil after an error other than a refusal
+	err  error
 }
 
 // runSparingly runs a command with as little sudo as it can.
 func (w Transport) runSparingly(ctx context.Context, name string, c Command) (*Output, error) {
+	answers := access.AnswersOf(ctx)
+	if answers != nil && !c.OnlyReads {
+		defer answers.Clear()
+	}
 	if sudoEachTime := w.MakesRoot() && w.Logins == nil; !c.OnlyReads || !sudoEachTime {
 		return w.runUnlessSilent(ctx, name, c)
 	}
@@ -47,7 +56,7 @@ func (w Transport) runSparingly(ctx context.Context, name string, c Command) (*O
 		}
 	}
 	for start, lasts := range askedOften {
-		if begins(start) && access.AnswersOf(ctx) != nil {
+		if answers != nil && begins(start) {
 			return w.runOrReuse(ctx, name, c, lasts)
 		}
 	}
@@ -55,36 +64,36 @@ func (w Transport) runSparingly(ctx context.Context, name string, c Command) (*O
 }
 
 func (w Transport) runOrReuse(ctx context.Context, name string, c Command, lasts time.Duration) (*Output, error) {
-	answers := access.AnswersOf(ctx)
 	// Admit may run the same command, and must not wait for this one.
 	if _, err := w.routeTo(ctx, name, c); err != nil {
 		return &Output{}, err
 	}
+	answers := access.AnswersOf(ctx)
 	key, own := [...]string{name, c.As, quote.ShellLine(c.Argv)}, &sharedAnswer{done: make(chan struct{}), at: time.Now()}
 	defer close(own.done)
 	stored, _ := answers.LoadOrStore(key, own)
 	if earlier, ok := stored.(*sharedAnswer); ok && earlier != own {
-		if out := earlier.await(ctx, lasts); out != nil {
-			return out, nil
+		if earlier.stands(ctx, lasts) {
+			return new(*earlier.out), earlier.err
 		}
 		answers.Store(key, own)
 	}
 	out, err := w.runUnlessSilent(ctx, name, c)
-	if err == nil {
-		own.out = new(*out)
+	if out != nil && (err == nil || KindOf(err) == Denied) {
+		own.out, own.err = new(*out), err
 	}
 	return out, err
 }
 
-func (a *sharedAnswer) await(ctx context.Context, lasts time.Duration) *Output {
-	left := lasts - time.Since(a.at)
+// stands waits for a command that is under way, and reports whether its answer is recent enough.
+func (a *sharedAnswer) stands(ctx context.Context, lasts time.Duration) bool {
+	age := time.Since(a.at)
+	ctx, cancel := context.WithTimeout(ctx, max(min(lasts, sameAnswerFor)-age, time.Millisecond))
+	defer cancel()
 	select {
 	case <-a.done:
-		if a.out != nil && left > 0 {
-			return new(*a.out)
-		}
-	case <-time.After(left):
+		return a.out != nil && (age < lasts || (a.err != nil && age < sameRefusalFor))
 	case <-ctx.Done():
+		return false
 	}
-	return nil
 }

@@ -271,11 +271,11 @@ func TestInPodmanACrashLoopIsEndedAtTheFirstTry(t *testing.T) {
 	l.Create(l.Nodes[0], []string{"--restart=always"}, "--wsrep-new-cluster") // Galera refuses that after a crash
 	l.Run("start", "db1")
 	time.Sleep(5 * time.Second)
-	p := &labtest.Person{}
+	p := &labtest.Person{Words: []string{"sst"}} // the old log of db1 went with its container
 	l.recover(p)
 	l.AwaitWhole()
-	if text := p.Text(); strings.Count(text, "Stop db1") != 1 || strings.Contains(text, "Kill the server") {
-		t.Errorf("want one stop:\n%s", text)
+	if text := p.Text(); strings.Count(text, "Kill the server") != 1 {
+		t.Errorf("want one kill:\n%s", text)
 	}
 }
 

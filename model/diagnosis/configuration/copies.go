@@ -18,7 +18,7 @@ func findKeptCopies(v *rule.View) (out []model.Finding) {
 		f := model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
 			Title: n.Name + " keeps a copy of its earlier data: " + sizeOf(copies...),
-			Why:   "It was made before an SST, and may have rows that no node has now. galeratop never removes it.",
+			Why:   "It was made before an SST, and may have rows that no node has now. Nothing removes it unasked.",
 		}
 		var paths []string
 		for _, kept := range copies {
