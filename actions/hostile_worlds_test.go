@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // site is three members that each have a link from outside, a replica of db1, and what their hosts show.
@@ -53,7 +54,7 @@ func runningHost(n *model.Node) *inventory.Reading {
 	state := &host.State{Host: n.Name}
 	state.DataDir.Value.Path, state.Disk.Value = "/var/lib/mysql", disk
 	state.Server.Value = host.Server{Running: true, PID: "710"}
-	state.Grastate.Value = &host.Grastate{Position: host.Position{UUID: n.Status().ClusterStateUUID, Seqno: -1}}
+	state.Grastate.Value = &host.Grastate{Position: history.Position{UUID: n.Status().ClusterStateUUID, Seqno: -1}}
 	state.Options.Value.Values = map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "wsrep_cluster_name": "shop"}
 	state.Data.Value = host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 1 << 30, ParentDisk: disk}
 	service := &operations.Service{Flavour: model.FlavourMariaDB, Init: operations.Systemd, Unit: "mariadb"}

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // logReader reads each node's error log at startup and a few seconds after its membership changes, the only time that
@@ -148,7 +149,7 @@ func (r *logReader) fetch(ctx context.Context, n *model.Node, got *logResult) er
 		got.log = l
 		// The last sample of a node that does not answer may be of data that an SST has replaced since.
 		if at := n.Status().LastCommitted; at.Known && (n.Up() || n.Sample.At.After(l.Copied)) {
-			l.SetPosition(n.Status().ClusterStateUUID, at.V)
+			l.SetPosition(history.Position{UUID: n.Status().ClusterStateUUID, Seqno: at.V})
 		}
 	}
 	return err

@@ -46,7 +46,7 @@ func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
 		return text.String() + "======================\n"
 	}
 	donor := splitbrain.ParseLog(view(30, 0, 2)+view(31, 0, 3), time.UTC)
-	for sampled, diverged := range map[time.Duration]bool{-time.Minute: false, time.Minute: true} {
+	for sampled, seqno := range map[time.Duration]int64{-time.Minute: 30, time.Minute: 38} {
 		joiner := splitbrain.ParseLog(at+"SST received: "+history+":30\n"+view(30, 1, 2), time.UTC)
 		n := &model.Node{Link: model.LinkDown, Sample: &model.Sample{At: joiner.Copied.Add(sampled)}}
 		n.Sample.Status = model.Status{ClusterStateUUID: history, LastCommitted: model.N(38)}
@@ -56,8 +56,8 @@ func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
 		if err := r.fetch(t.Context(), n, &got); err != nil {
 			t.Fatal(err)
 		}
-		if fork := splitbrain.Compare(got.log, donor); (fork != nil) != diverged {
-			t.Errorf("sampled %v after the SST: %+v", sampled, fork)
+		if fork := splitbrain.Compare(got.log, donor); fork != nil || got.log.Position().Seqno != seqno {
+			t.Errorf("sampled %v after the SST: at %v, fork %+v", sampled, got.log.Position(), fork)
 		}
 	}
 }

@@ -140,7 +140,9 @@ func (a *assembler) wasRetiredByHand(s *model.Snapshot, n *model.Node) bool {
 		return false
 	}
 	stayed := model.NodesWhere(s.Nodes, func(o *model.Node) bool { return logs[o.ID] != nil && logs[o.ID].WasIn(last) })
-	servers := slices.DeleteFunc(slices.Clone(last.Names), func(name string) bool { return name == model.ArbitratorName })
+	servers := slices.DeleteFunc(last.Names(), func(name string) bool {
+		return name == model.ArbitratorName
+	})
 	wentOn := func(o *model.Node) bool { return !logs[o.ID].OutlivedBy(n.OwnName()) }
 	if len(stayed) != len(servers) || !slices.ContainsFunc(stayed, wentOn) {
 		return false

@@ -1,6 +1,10 @@
 package model
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/model/history"
+)
 
 // Status holds the SHOW GLOBAL STATUS variables polled on every tick. JSON names are the server's names.
 type Status struct {
@@ -165,7 +169,7 @@ func (s *Status) InPrimary() bool { return strings.EqualFold(s.ClusterStatus, Pr
 // NoHistory reports whether the node is Primary with an all-zero state UUID: every member had lost its history when the
 // group formed.
 func (s *Status) NoHistory() bool {
-	return s.InPrimary() && s.ClusterStateUUID != "" && strings.Trim(s.ClusterStateUUID, "0-") == ""
+	return s.InPrimary() && s.ClusterStateUUID != "" && !history.IsSet(s.ClusterStateUUID)
 }
 
 // Galera reports whether a wsrep provider answered at all.

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
@@ -45,7 +46,7 @@ func hostReading(w *world, id string, runs bool) *inventory.Reading {
 		State: &host.State{
 			DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 			Server:   host.Part[host.Server]{Value: host.Server{Running: runs, PID: "4711"}},
-			Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: n.Status().ClusterStateUUID, Seqno: -1}}},
+			Grastate: host.Part[*host.Grastate]{Value: grastateOf(n)},
 			Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://10.0.0.11,10.0.0.12,10.0.0.13"}}},
 			Disk:     host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
 			Data:     host.Part[host.Data]{Value: host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 20 << 30, ParentDisk: host.Disk{Size: 100 << 30, Free: 60 << 30}}},
@@ -221,4 +222,8 @@ func TestPrivacyHidesWhatAServerQuotesInAPreflight(t *testing.T) {
 	watch(t, cluster(3), console.Options{Preflight: rejected, Privacy: true}, 120, 30, func(s *screen) {
 		s.Tick(2).Press("2", "Right", "p").Has("unknown variable").Lacks("4111")
 	})
+}
+
+func grastateOf(n *model.Node) *host.Grastate {
+	return &host.Grastate{Position: history.Position{UUID: n.Status().ClusterStateUUID, Seqno: -1}}
 }

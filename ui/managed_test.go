@@ -10,13 +10,14 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
 // electionMove returns the step for three crashed nodes whose manager has these records. A node without a seqno there has
 // stopped cleanly, before the others.
 func electionMove(m model.Manager, member string, records ...model.ManagerRecord) *steps.Move {
-	const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
+	const stateID = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 	e := &recovery.Evidence{
 		Snapshot: &model.Snapshot{}, Readings: map[string]*inventory.Reading{},
 		Hosts: &inventory.Hosts{Transport: transport.Transport{Prefix: []string{"ssh", "{host}"}}},
@@ -25,7 +26,7 @@ func electionMove(m model.Manager, member string, records ...model.ManagerRecord
 		own, name := m, fmt.Sprint(member, i)
 		own.Member, own.Record = name, &record
 		state := &host.State{}
-		state.Grastate.Value = &host.Grastate{Position: host.Position{UUID: history, Seqno: -1}}
+		state.Grastate.Value = &host.Grastate{Position: history.Position{UUID: stateID, Seqno: -1}}
 		if !record.Seqno.Known {
 			state.Grastate.Value.Seqno = int64(47000 + i)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -301,7 +302,7 @@ func (t *nodeTarget) about(n *model.Node) string {
 func (c *Case) membershipChanged(subject *nodeSubject) *actions.Refusal {
 	if subject.sentAt.IsZero() && subject.before != nil {
 		was, is := subject.before.Status().GcommUUID, c.node.Status().GcommUUID
-		if was != "" && strings.Trim(is, "0-") != "" && was != is {
+		if was != "" && history.IsSet(is) && was != is {
 			return actions.NewRefusal("rejoined", c.node.Name+" has left and rejoined the cluster since this was chosen: start over")
 		}
 	}

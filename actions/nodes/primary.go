@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
@@ -122,15 +123,16 @@ func NoPrimary(c *Case) actions.Check {
 func sharedHistory(c *Case) actions.Check {
 	const text = "all nodes share one history"
 	mine := c.node.Status().ClusterStateUUID
-	if strings.Trim(mine, "0-") == "" {
+	if !history.IsSet(mine) {
 		return actions.Unproven(text, c.node.Name+" has no history (its state UUID is "+mine+")").RefusedAs("no-history")
 	}
 	// A node that was given up rejoins by SST, whatever its history.
 	other := c.Others(func(n *model.Node) bool {
-		return n.Up() && !c.GivenUp(n.ID) && splitbrain.PositionOf(n).History != mine
+		return n.Up() && !c.GivenUp(n.ID) && splitbrain.PositionOf(n).UUID != mine
 	})
 	if len(other) > 0 {
-		found := fmt.Sprintf("%s has the history %s, %s has %s", c.node.Name, mine, other[0].Name, splitbrain.PositionOf(other[0]).History)
+		found := fmt.Sprintf("%s has the history %s, %s has %s", c.node.Name, mine, other[0].Name,
+			splitbrain.PositionOf(other[0]).UUID)
 		return actions.Require(false, text, found).RefusedAs("other-history")
 	}
 	return actions.Require(true, text, mine)

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/settings"
@@ -92,7 +93,7 @@ func oneHistory(c *Case) actions.Check {
 	}
 	const text = "it has the history of the Primary Component"
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
-		if mine, theirs := history(c.node), n.Status().ClusterStateUUID; mine != theirs {
+		if mine, theirs := historyOf(c.node), n.Status().ClusterStateUUID; mine != theirs {
 			found := fmt.Sprintf("its history is %s, that of %s is %s: %s", mine, n.Name, theirs, wayBack(c))
 			return actions.Require(false, text, found).RefusedAs("other-history")
 		}
@@ -101,7 +102,7 @@ func oneHistory(c *Case) actions.Check {
 			return actions.Require(false, text, found).RefusedAs("ahead")
 		}
 	}
-	return actions.Require(true, text, history(c.node))
+	return actions.Require(true, text, historyOf(c.node))
 }
 
 // wayBack says how a node whose data is not the group's gets back into it.
@@ -112,11 +113,11 @@ func wayBack(c *Case) string {
 	return "it must rejoin by SST only"
 }
 
-// history returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
+// historyOf returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
 // cluster's UUID.
-func history(n *model.Node) string {
+func historyOf(n *model.Node) string {
 	s := n.Status()
-	if strings.Trim(s.ClusterStateUUID, "0-") == "" {
+	if !history.IsSet(s.ClusterStateUUID) {
 		return s.LocalStateUUID
 	}
 	return s.ClusterStateUUID

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // refusals lists why each action is refused, in the form that actiontest.RefusedFor takes.
@@ -304,7 +305,7 @@ func TestAStoppedMemberNeedNotBeDeclaredDeadButItsWritesAreGivenUpByWord(t *test
 		w.Silence(3)
 		galera.Complete(w.Snapshot)
 		r := actiontest.CrashedReading()
-		r.Node, r.At, r.Recovered = "db3", w.At, &host.Position{UUID: w.On(1).Status.ClusterStateUUID, Seqno: 990}
+		r.Node, r.At, r.Recovered = "db3", w.At, &history.Position{UUID: w.On(1).Status.ClusterStateUUID, Seqno: 990}
 		c.change(r)
 		p := Plan(w.Snapshot, actions.Session{}, "db1", "make-primary", "", r)
 		words := ""

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/actions/traffic"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -108,7 +108,7 @@ type notHeldAtOnce struct{ node string }
 func (e notHeldAtOnce) apply(c *Choices, _ time.Time) { delete(c.heldAtOnce, e.node) }
 
 // startedHistory has the positions of the nodes whose writes are all in a history that this console starts.
-type startedHistory struct{ contained map[string]host.Position }
+type startedHistory struct{ contained map[string]history.Position }
 
 func (e startedHistory) apply(c *Choices, _ time.Time) { c.contained = e.contained }
 

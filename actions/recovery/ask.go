@@ -140,8 +140,8 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	return w.refusePlan(m)
 }
 
-// keepNameForKeeping lets the name of a node mean one thing where sides are at stake: that its data is kept. A step that
-// closes, stops or holds a node is then confirmed by the name of the cluster.
+// keepNameForKeeping lets the name of a node mean one thing where sides are at stake: that its data is kept. A step
+// that closes, stops or holds a node is then confirmed by the name of the cluster.
 func (w *world) keepNameForKeeping(m *steps.Move) {
 	atStake := w.open != nil || len(w.Choices.Losers) > 0 || w.Choices.Keep != ""
 	if atStake && m.Plan.Level == actions.LevelNode && m.Order.Action != service.Start {

@@ -15,11 +15,11 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // newAssistant returns an assistant for a fixture. All its host commands fail.
@@ -275,7 +275,9 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		told func(*inventory.Reading)
 		want string
 	}{
-		"it reads its data":       {func(r *inventory.Reading) { r.Recovered = &host.Position{UUID: history, Seqno: 1100} }, "apart act force-sst db3"},
+		"it reads its data": {func(r *inventory.Reading) {
+			r.Recovered = &history.Position{UUID: stateID, Seqno: 1100}
+		}, "apart act force-sst db3"},
 		"it cannot read its data": {func(r *inventory.Reading) { r.Broken = "Aborting" }, "apart act force-sst-anew db3"},
 	} {
 		a.readings = loserStopped().Readings

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // fullCrash handles a cluster with no node in a group: all are stopped, crashed, or waiting for the others. Every
@@ -37,7 +38,7 @@ type crash struct {
 	planner
 	reach           *reach
 	open            *conflict
-	loggedView      *splitbrain.View // the newest in any error log, or nil
+	loggedView      *history.Entry // the newest in any error log, or nil
 	arbitratorHosts []string
 	garbds          map[string][]host.Arbitrator
 	retiredHosts    []string // see model.Snapshot

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const flushVariable = "innodb_flush_log_at_trx_commit"
@@ -60,15 +61,15 @@ func (ms members) lostByRollback(best *node, seqno int64) (out []string) {
 	return out
 }
 
-func (p position) isBefore(v *splitbrain.View) bool {
+func (p position) isBefore(v *history.Entry) bool {
 	return v != nil && p.none == "" && p.Exact() && p.Seqno < v.Seqno
 }
 
 // isNamedIn reports whether a node may have been a member of a view. Its own log may be as old as its data.
-func isNamedIn(n *node, v *splitbrain.View) bool {
+func isNamedIn(n *node, v *history.Entry) bool {
 	l := n.log
 	named := func(name string) bool { return n.hasHost(name) || (l != nil && l.Name == name) }
-	return len(v.Names) == 0 || slices.ContainsFunc(v.Names, named)
+	return len(v.Names()) == 0 || slices.ContainsFunc(v.Names(), named)
 }
 
 // lostByCrash warns that the newest commits may not have reached any disk. Positions cannot show this: a node that lost

@@ -207,7 +207,7 @@ func (cr *crash) unknownInLogs(arbitrators int) []string {
 	if v == nil {
 		return nil
 	}
-	names, unnamed := slices.Clone(v.Names), 0
+	names, unnamed := slices.Clone(v.Names()), 0
 	for range arbitrators {
 		if i := slices.Index(names, model.ArbitratorName); i >= 0 {
 			names = slices.Delete(names, i, i+1)
@@ -222,7 +222,7 @@ func (cr *crash) unknownInLogs(arbitrators int) []string {
 		if i < 0 {
 			continue
 		}
-		shared := n.SharedName != "" || slices.Contains(v.Names[slices.Index(v.Names, names[i])+1:], names[i])
+		shared := n.SharedName != "" || slices.Contains(v.Names()[slices.Index(v.Names(), names[i])+1:], names[i])
 		if !shared || l != nil && l.WasIn(v) {
 			names = slices.Delete(names, i, i+1)
 		}

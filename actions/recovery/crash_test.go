@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // allCrashed returns three crashed nodes with recovered positions; db2 is the most advanced.
@@ -65,7 +66,7 @@ func TestAFullCrash(t *testing.T) {
 		},
 		{
 			"the most advanced is to be marked", func(fixture) {}, "full-crash act mark-bootstrap db2",
-			[]string{"seqno 1007", "db1 host the server is down, and its position is " + history + ":1000", "db3 host"},
+			[]string{"seqno 1007", "db1 host the server is down, and its position is " + stateID + ":1000", "db3 host"},
 		},
 		{"the most advanced is marked", func(t fixture) { t.safe(2) }, "full-crash act bootstrap db2", nil},
 		{"a less advanced one is marked", func(t fixture) { t.safe(1) }, "full-crash act mark-bootstrap db2", []string{"safe_to_bootstrap 1"}},
@@ -80,10 +81,14 @@ func TestAFullCrash(t *testing.T) {
 			}
 		}, "full-crash act mark-bootstrap db2", []string{"get an SST"}},
 		{"a graceful stop needs no recovery", func(t fixture) { t.read(1, 1010) }, "full-crash act mark-bootstrap db1", []string{"seqno 1010"}},
-		{"mixed histories", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign }, "full-crash ask side: several-histories (db1 db2 db3)", []string{foreign, history, "cannot be compared"}},
+		{"mixed histories", func(t fixture) {
+			t.Readings["db3:3306"].Recovered.UUID = foreign
+		}, "full-crash ask side: several-histories (db1 db2 db3)", []string{foreign, stateID, "cannot be compared"}},
 		{"mixed histories, one left out", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign; t.declare("db3 is dead") }, "full-crash act mark-bootstrap db2", nil},
 		{
-			"one has no history", func(t fixture) { t.Readings["db2:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1} },
+			"one has no history", func(t fixture) {
+				t.Readings["db2:3306"].Recovered = &history.Position{UUID: zero, Seqno: -1}
+			},
 			"full-crash act mark-bootstrap db3",
 			[]string{"db2 host the server is down, and it has no usable position, since its data belongs to no history"},
 		},
@@ -111,7 +116,7 @@ func TestAFullCrash(t *testing.T) {
 		{"without a grastate.dat the most advanced founds a new history", func(t fixture) {
 			for i := range 3 {
 				r := t.Readings[t.node(i+1).ID]
-				r.State.Grastate.Value, r.Recovered = nil, &host.Position{UUID: history, Seqno: int64(100 + i)}
+				r.State.Grastate.Value, r.Recovered = nil, &history.Position{UUID: stateID, Seqno: int64(100 + i)}
 			}
 		}, "full-crash act bootstrap db3", []string{"get an SST"}},
 		{
@@ -367,7 +372,7 @@ func randomCrash(r *rand.Rand) (fixture, truth) {
 	for i := 1; i <= n; i++ {
 		id, name := w.node(i).ID, w.node(i).Name
 		seqno := int64(1000 + r.IntN(6))
-		uuid := history
+		uuid := stateID
 		if r.IntN(20*n) == 0 {
 			uuid = foreign
 		}

@@ -3,9 +3,9 @@ package recovery
 import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -38,7 +38,7 @@ func (n *node) isAway() bool {
 }
 
 // noPosition is the position of a node that does not report one.
-var noPosition = splitbrain.Position{Seqno: -1}
+var noPosition = history.Position{Seqno: -1}
 
 const copyMeans = "An IST would keep the rows that differ. " +
 	"So the node has to rejoin by SST, which replaces all its data with a donor's."

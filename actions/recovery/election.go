@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge/effect"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -49,15 +48,15 @@ func (n *node) leftToManager() bool {
 // standing is a node in an election.
 type standing struct {
 	*node
-	host.Position
+	history.Position
 	known bool
 }
 
 func (n *node) standingOf() standing {
 	s := standing{node: n}
 	switch {
-	case n.state == nonPrimary && n.Status().RecvQueue.Or(0) == 0 && strings.Trim(n.Status().ClusterStateUUID, "0-") != "":
-		s.Position = host.Position{UUID: n.Status().ClusterStateUUID, Seqno: n.Status().LastCommitted.Or(-1)}
+	case n.state == nonPrimary && n.Status().RecvQueue.Or(0) == 0 && history.IsSet(n.Status().ClusterStateUUID):
+		s.Position = history.Position{UUID: n.Status().ClusterStateUUID, Seqno: n.Status().LastCommitted.Or(-1)}
 	case n.state == isStopped:
 		s.Position = n.reading.Position()
 	default:

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Evidence is everything known at one time.
@@ -80,7 +81,7 @@ type Choices struct {
 
 	// contained has, by node ID, the positions of nodes whose writes are all in a history that this console has started.
 	// It is nil if the console has started none.
-	contained map[string]host.Position
+	contained map[string]history.Position
 	// seenStopped says by node ID since when its host has shown no server. A start from this console removes it.
 	seenStopped map[string]time.Time
 	// ownHolds has the IDs of nodes whose holds tell this console nothing new: it has placed them, or the operator has

@@ -3,11 +3,11 @@ package recovery
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/actions/recovery/decide"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -50,14 +50,14 @@ func memberOf(w *world, n *node) *decide.Member {
 		ChosenAgainst: n.chosenAgainst, Dead: n.dead,
 		Held:  held && !w.Choices.ownHolds[n.ID],
 		Empty: n.isEmpty(), Contained: n.contained, Unusable: p.none != "", Usable: p.usable(),
-		History: n.history(p), Last: decide.Position(n.lastPosition()), LastView: n.lastMembers(), LeftLast: n.leftLast(),
+		History: n.history(p), Last: n.lastPosition(), LastView: n.lastMembers(), LeftLast: n.leftLast(),
 		Restored: n.whyRestored(), Outvoted: n.whyMayBeRight(), Unequal: n.Flaw(model.FlawUnequal),
 		Damaged: n.isDamaged(), Unfit: whyUnfit(w, n),
 	}
 	m.NewBackup = n.chosenAgainst && m.Restored != "" && n.hasBackup() && w.mayKeepBackup(n)
 	m.Nameless = slices.Contains(w.namelessMembers(), n) || (len(w.primaries) == 0 && p.usable() && !p.HasHistory())
 	if n.state == isStopped {
-		m.OnDisk, m.Backup = n.reading.Position().Exact(), decide.Position(n.reading.Position())
+		m.OnDisk, m.Backup = n.reading.Position().Exact(), n.reading.Position()
 	}
 	if len(w.primaries) == 1 && n.state != inPrimary && n.state != isJoining {
 		m.OwnWrites, m.Unconfirmed = whyAhead(w, n), !sampledSince(w, n)
@@ -69,7 +69,7 @@ func memberOf(w *world, n *node) *decide.Member {
 // history returns the state UUID of a node that is in no Primary Component, or "".
 func (n *node) history(p position) string {
 	switch uuid := n.Status().ClusterStateUUID; {
-	case n.state == nonPrimary && strings.Trim(uuid, "0-") != "":
+	case n.state == nonPrimary && history.IsSet(uuid):
 		return uuid
 	case p.usable():
 		return cmp.Or(p.UUID, "0")
@@ -106,7 +106,7 @@ func whyAhead(w *world, n *node) string {
 	if !p.HasHistory() && !slices.ContainsFunc(w.inState(inPrimary), nameless) {
 		return "its data comes from a cluster without a history, whose seqnos mean nothing here"
 	}
-	return splitbrain.PositionMismatch(w.Snapshot, n.ID, splitbrain.Position{History: p.UUID, Seqno: p.Seqno})
+	return splitbrain.PositionMismatch(w.Snapshot, n.ID, p.Position)
 }
 
 // sampledSince reports whether the group was sampled after a node was seen stopped. An older sample can make the group
@@ -170,7 +170,7 @@ func whyApart(w *world, n *node) string {
 	case n.Up():
 		at = splitbrain.PositionOf(n.Node)
 	case p.Exact() && p.none == "":
-		at = splitbrain.Position{History: p.UUID, Seqno: p.Seqno}
+		at = p.Position
 	}
 	return splitbrain.Why(w.Snapshot, n.ID, at)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -26,7 +27,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
 const (
-	history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
+	stateID = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 	foreign = "99999999-0000-11f0-9b1e-8e0d5e3c1a77"
 	zero    = "00000000-0000-0000-0000-000000000000"
 )
@@ -81,7 +82,8 @@ func newFixture(n int) fixture {
 func logOf(i int, members []model.Member) *splitbrain.Log {
 	var text strings.Builder
 	text.WriteString("2026-11-23  9:00:00 0 [Note] Starting MariaDB server_uid u" + strconv.Itoa(i) + "= as process 7\n" +
-		"2026-11-23  9:00:01 2 [Note] WSREP: ====\nView:\n  id: " + history + ":1\n  status: primary\n  own_index: " + strconv.Itoa(i) + "\n  members(" + strconv.Itoa(len(members)) + "):\n")
+		"2026-11-23  9:00:01 2 [Note] WSREP: ====\nView:\n  id: " + stateID + ":1\n  status: primary\n  own_index: " +
+		strconv.Itoa(i) + "\n  members(" + strconv.Itoa(len(members)) + "):\n")
 	for k, m := range members {
 		_, _ = fmt.Fprintf(&text, "\t%d: %08d-0000-11f0-9b1e-8e0d5e3c1a77, %s\n", k, k, m.Name)
 	}
@@ -99,7 +101,7 @@ var parsedLogs sync.Map
 
 // member makes a node a Synced member of a Primary Component.
 func (t fixture) member(i, size int, all []string) {
-	t.status(i, "wsrep_cluster_status", "Primary", "wsrep_cluster_state_uuid", history, "wsrep_local_state_uuid", history,
+	t.status(i, "wsrep_cluster_status", "Primary", "wsrep_cluster_state_uuid", stateID, "wsrep_local_state_uuid", stateID,
 		"wsrep_cluster_conf_id", "7", "wsrep_cluster_size", strconv.Itoa(size), "wsrep_cluster_weight", strconv.Itoa(size),
 		"wsrep_connected", "ON", "wsrep_ready", "ON", "wsrep_local_state", "4", "wsrep_incoming_addresses", strings.Join(all, ","),
 		"wsrep_gcomm_uuid", fmt.Sprintf("a1b2c3d4-%04d", i), "wsrep_desync_count", "0", "wsrep_evs_state", "OPERATIONAL",
@@ -156,7 +158,7 @@ func (t fixture) read(i int, seqno int64) *inventory.Reading {
 	r := &inventory.Reading{Node: n.ID, At: noon.Add(-time.Second), State: &host.State{
 		Host: n.Name, Options: host.Part[host.Options]{Value: host.Options{Values: values}},
 		DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
-		Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: history, Seqno: seqno}}},
+		Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: history.Position{UUID: stateID, Seqno: seqno}}},
 		Data: host.Part[host.Data]{Value: host.Data{
 			Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 10 << 30, ParentDisk: host.Disk{Size: 100 << 30, Free: 60 << 30},
 		}},
@@ -178,7 +180,7 @@ func (t fixture) hosts() []string {
 // crashed adds a host reading with a recovered position.
 func (t fixture) crashed(i int, seqno int64) *inventory.Reading {
 	r := t.read(i, -1)
-	r.Recovered = &host.Position{UUID: history, Seqno: seqno}
+	r.Recovered = &history.Position{UUID: stateID, Seqno: seqno}
 	return r
 }
 

@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -97,10 +97,10 @@ func (ms members) refuseForeign() *steps.Move {
 }
 
 // origin returns a node's wsrep_cluster_name and history, by its server or else its host; empty if they are unknown.
-func (n *node) origin() (cluster string, at host.Position) {
+func (n *node) origin() (cluster string, at history.Position) {
 	switch {
 	case n.Up():
-		return n.Sample.Server.ClusterName, host.Position{UUID: n.Status().ClusterStateUUID}
+		return n.Sample.Server.ClusterName, history.Position{UUID: n.Status().ClusterStateUUID}
 	case n.reading == nil || n.reading.State == nil:
 		return "", at
 	}

@@ -10,15 +10,15 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/hostnotes"
-	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // A node that is declared lost may be ahead, and its host may start it at any time. If the cluster has kept its history,
 // it then joins by IST with its own rows. So the cluster gets a new history, at the price of an SST for every other node.
 
 // lostAhead returns the nodes that were declared lost, and are not known to be at or behind a position.
-func (ms members) lostAhead(at host.Position) []*node {
+func (ms members) lostAhead(at history.Position) []*node {
 	return slices.DeleteFunc(slices.Clone(ms), func(n *node) bool {
 		p := n.position
 		return !n.dead || (p.Exact() && p.UUID == at.UUID && p.Seqno <= at.Seqno)
@@ -99,8 +99,8 @@ func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move 
 }
 
 // containedIn returns the positions of the stopped nodes that, by their error logs, have nothing that a founder lacks.
-func (w *world) containedIn(founder string) map[string]host.Position {
-	all, out := w.candidates(), map[string]host.Position{}
+func (w *world) containedIn(founder string) map[string]history.Position {
+	all, out := w.candidates(), map[string]history.Position{}
 	i := slices.IndexFunc(all, func(c candidate) bool { return c.ID == founder })
 	for _, c := range all {
 		notAhead := i >= 0 && c.Seqno <= all[i].Seqno
@@ -113,7 +113,7 @@ func (w *world) containedIn(founder string) map[string]host.Position {
 
 // isEarlierPoint reports whether nothing but Galera has made a node's data, from the write-sets of the founder.
 func (w *world) isEarlierPoint(c, founder candidate) bool {
-	if decide.Lineage(memberOf(w, c.node), memberOf(w, founder.node)) != splitbrain.Shared {
+	if decide.Lineage(memberOf(w, c.node), memberOf(w, founder.node)) != history.Shared {
 		return false
 	}
 	bothSound := c.Flaws == nil && founder.Flaws == nil

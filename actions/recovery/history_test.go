@@ -7,8 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -119,7 +119,7 @@ func TestTheLastServerIsNotStoppedIfTheMostAdvancedKeptNodeCannotStart(t *testin
 	expect(t, "db2 could start, but is behind", w.next(), "parted refused words db1 is dead: galera-off")
 	w.declare("db1 is dead")
 	expect(t, "without db1", w.next(), "parted act service-stop db3")
-	w.read(2, -1).State.Grastate.Value.Position = host.Position{UUID: history, Seqno: -1}
+	w.read(2, -1).State.Grastate.Value.Position = history.Position{UUID: stateID, Seqno: -1}
 	expect(t, "db2 has crashed", w.next(), "parted ask position")
 }
 

@@ -189,7 +189,7 @@ func TestAPausedClusterIsNotRecovered(t *testing.T) {
 
 func TestPerconasOperatorIsStoppedFromTakingTheHighestSeqnoOfAnotherHistory(t *testing.T) {
 	f := crashedUnder(model.ManagerPerconaOperator, 10, 12, 900)
-	for i, uuid := range []string{history, history, foreign} {
+	for i, uuid := range []string{stateID, stateID, foreign} {
 		f.unreadable(i + 1)
 		f.node(i + 1).Manager.Record.History = uuid
 	}
@@ -256,9 +256,9 @@ func TestAWaitingPodOfPerconasOperatorTellsItsPosition(t *testing.T) {
 	waits := func(seqno int) string {
 		return fmt.Sprintf("####FULL_PXC_CLUSTER_CRASH:db-pxc-0.db-pxc####\nmore\n####LAST_LINE:db-pxc-0.db-pxc:%d:####\n", seqno)
 	}
-	recovered := "2026-11-23T09:00:00.1Z 0 [Note] [MY-000000] [WSREP] Recovered position: " + history + ":17\n"
+	recovered := "2026-11-23T09:00:00.1Z 0 [Note] [MY-000000] [WSREP] Recovered position: " + stateID + ":17\n"
 	for output, want := range map[string]*model.ManagerRecord{
-		recovered + waits(17): {History: history, Seqno: model.N(17)},
+		recovered + waits(17): {History: stateID, Seqno: model.N(17)},
 		"Assigning " + foreign + ":3 to wsrep_start_position\n" + waits(3): {History: foreign, Seqno: model.N(3)},
 		recovered + waits(1):  {Seqno: model.N(1)},
 		recovered + waits(-1): {Seqno: model.N(-1)},
@@ -281,7 +281,7 @@ func TestTheOutputOfPodsIsReadWithTheirHosts(t *testing.T) {
 			if !slices.Contains(argv, "logs") || pod < 0 {
 				return 1, nil
 			}
-			_, err := fmt.Fprintf(stdout, "Recovered position: %s:%[2]s\n####LAST_LINE:pod:%[2]s:####\n", history, argv[pod][2:])
+			_, err := fmt.Fprintf(stdout, "Recovered position: %s:%[2]s\n####LAST_LINE:pod:%[2]s:####\n", stateID, argv[pod][2:])
 			return 0, err
 		},
 	}
@@ -292,7 +292,7 @@ func TestTheOutputOfPodsIsReadWithTheirHosts(t *testing.T) {
 }
 
 func TestAPositionInTheOutputCountsOnlyIfTheServerHasNotBeenInAGroupSince(t *testing.T) {
-	loaded := "2026-11-23  9:00:00 0 [Note] WSREP: Recovered position: " + history + ":17\n"
+	loaded := "2026-11-23  9:00:00 0 [Note] WSREP: Recovered position: " + stateID + ":17\n"
 	ready := "2026-11-23  9:00:05 0 [Note] mariadbd: ready for connections.\n"
 	for output, want := range map[string]int64{loaded: 17, ready + loaded: 17, loaded + ready: -1} {
 		r := &inventory.Reading{Manager: &model.Manager{Kind: model.ManagerBitnami}, State: &host.State{}}

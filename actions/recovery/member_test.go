@@ -7,8 +7,8 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/operations"
-	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // oneStopped returns three nodes, of which db3 stopped cleanly at seqno 990.
@@ -42,8 +42,9 @@ func TestASingleNode(t *testing.T) {
 		}, "outdated watch: old-view (db1)", nil},
 		{"an arbitrator was stopped on the way", newFixture(3), func(t fixture) { t.Choices.OthersStopped = true }, "well done: whole", []string{"systemctl start garb"}},
 		{"it began anew without the writes of one", newFixture(3), func(t fixture) {
-			t.Logs["db1:3306"].Founded = &splitbrain.View{At: t.Snapshot.At.Add(-time.Hour)}
-			t.Logs["db3:3306"].Former, t.Logs["db3:3306"].FormerSince = splitbrain.Position{History: foreign, Seqno: 900}, t.Snapshot.At.Add(-2*time.Hour)
+			t.Logs["db1:3306"].Founded = &history.Entry{At: t.Snapshot.At.Add(-time.Hour)}
+			t.Logs["db3:3306"].Former, t.Logs["db3:3306"].FormerSince = history.Position{UUID: foreign, Seqno: 900},
+				t.Snapshot.At.Add(-2*time.Hour)
 		}, "well done", []string{"db3 wrote, up to seqno 900"}},
 		{"its host is read", oneStopped(), func(t fixture) { clear(t.Readings) }, "unread ask read: (db3)", nil},
 		{"it rejoins by IST", oneStopped(), func(fixture) {}, "stopped act start db3: IST", []string{"IST from db"}},

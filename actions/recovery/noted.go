@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/playbook"
 )
 
@@ -23,7 +24,7 @@ func withRecord(r *inventory.Reading, m *model.Manager) *inventory.Reading {
 		return r
 	}
 	onDisk := r.Position()
-	at := host.Position{UUID: cmp.Or(m.Record.History, onDisk.UUID), Seqno: m.Record.Seqno.V}
+	at := history.Position{UUID: cmp.Or(m.Record.History, onDisk.UUID), Seqno: m.Record.Seqno.V}
 	if onDisk.Exact() || !at.HasHistory() {
 		return r
 	}
@@ -33,12 +34,12 @@ func withRecord(r *inventory.Reading, m *model.Manager) *inventory.Reading {
 }
 
 // noted returns the position of a pod whose files cannot be read, as its operator or its output has it.
-func (n *node) noted() (at host.Position, ok bool) {
+func (n *node) noted() (at history.Position, ok bool) {
 	if n.state != unread && n.state != unreadable || !playbook.OwnsFiles(n.Manager) {
 		return at, false
 	}
 	if r := n.Manager.Record; r != nil && r.History != "" && r.Seqno.Or(-1) >= 0 {
-		return host.Position{UUID: r.History, Seqno: r.Seqno.V}, true
+		return history.Position{UUID: r.History, Seqno: r.Seqno.V}, true
 	}
 	if n.reading != nil && n.reading.Recovered != nil {
 		return *n.reading.Recovered, true
@@ -69,17 +70,17 @@ func noteOutput(r *inventory.Reading, output *host.History) {
 		m.Record, r.Manager = waitingRecord(output.Text), &m
 		return
 	}
-	var at errorlog.Position
+	var at history.Position
 	for _, e := range errorlog.Parse(output.Text, output.Zone) {
 		switch {
 		case e.Kind == errorlog.Recovered, e.Kind == errorlog.Loaded && e.Position.Known():
 			at = e.Position
 		case e.Kind == errorlog.Ready, e.Kind == errorlog.Founding, e.Kind == errorlog.Behind, e.Kind == errorlog.Viewed && e.View.Primary:
-			at = errorlog.Position{} // its data may have changed since
+			at = history.Position{} // its data may have changed since
 		}
 	}
 	if at.Known() && !r.Position().Exact() {
-		r.Recovered = &host.Position{UUID: at.History, Seqno: at.Seqno}
+		r.Recovered = &history.Position{UUID: at.UUID, Seqno: at.Seqno}
 	}
 }
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // rowsOf returns the state of each node as evidence.
@@ -114,7 +114,7 @@ func (n *node) hostError() string {
 
 // position is where a stopped node's data is in a history.
 type position struct {
-	host.Position
+	history.Position
 	none    string // why the node has no usable position; "" if it may have one
 	unknown string // why it is unknown; "" if it is known
 	recover bool   // it has to be recovered first
@@ -186,7 +186,7 @@ func (w *world) positionOfData(n *node) position {
 	case r.Recovered != nil && r.Recovered.Exact():
 		p.Position = *r.Recovered
 	case r.Recovered != nil && len(w.primaries) == 0 && w.isAllThatIsKept(n): // as with the backup of a replica
-		p.Position = host.Position{UUID: r.Recovered.UUID}
+		p.Position = history.Position{UUID: r.Recovered.UUID}
 	case r.Recovered != nil:
 		p.none = "its data belongs to no history"
 	case !p.Exact():

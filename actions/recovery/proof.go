@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // A position does not show which write-sets led up to it, but the error logs do. If the node's log and a member's place
@@ -23,7 +24,7 @@ const (
 func (ms members) proven(n *node) bool {
 	at := n.position
 	return slices.ContainsFunc(ms.inState(inPrimary), func(o *node) bool {
-		return n.log.Shares(o.log, at.Seqno) == splitbrain.Shared
+		return n.log.Shares(o.log, at.Seqno) == history.Shared
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const quorumMeans = "No node that answers is in a Primary Component, so none of them takes writes. " +
@@ -156,7 +157,7 @@ func quorumBlank(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n != nil && n.knowsHistory() { // the guards cannot compare it with a node that names no history at all
 		n = lists.Find(w.inState(nonPrimary), func(o *node) bool {
-			return !o.knowsHistory() && splitbrain.PositionOf(o.Node).History != n.Status().ClusterStateUUID
+			return !o.knowsHistory() && splitbrain.PositionOf(o.Node).UUID != n.Status().ClusterStateUUID
 		})
 	}
 	if n == nil {
@@ -167,7 +168,7 @@ func quorumBlank(w *world) *steps.Move {
 			"and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
 
-func (n *node) knowsHistory() bool { return strings.Trim(n.Status().ClusterStateUUID, "0-") != "" }
+func (n *node) knowsHistory() bool { return history.IsSet(n.Status().ClusterStateUUID) }
 
 // stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
 func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {

@@ -80,7 +80,7 @@ func TestALostQuorum(t *testing.T) {
 		{"a position is recovered", survivor(), func(t fixture) { t.Readings["db2:3306"].Recovered = nil }, "no-primary ask position: (db2)", nil},
 		{
 			"stopped ones need not be declared dead", survivor(), func(fixture) {}, "no-primary act make-primary db1",
-			[]string{"the server is down, and its position is " + history + ":998"},
+			[]string{"the server is down, and its position is " + stateID + ":998"},
 		},
 		{
 			"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) },

@@ -296,7 +296,7 @@ func (j *rejoin) whyClaimIsApart(n *node) string {
 		return ""
 	}
 	at := n.reading.Position()
-	return splitbrain.Why(j.snapshot, n.ID, splitbrain.Position{History: at.UUID, Seqno: at.Seqno})
+	return splitbrain.Why(j.snapshot, n.ID, at)
 }
 
 // donorReadingTTL is how long the measured size of a donor's data stays valid.

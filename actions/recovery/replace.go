@@ -139,7 +139,7 @@ func (n *node) uniqueWrites(partings []model.Parting) string {
 	}
 	last := n.lastPosition().Seqno
 	for i := range partings {
-		if p := &partings[i]; p.Fork.Known && p.Side(n.ID) >= 0 && countWrites(p.Fork.V, last, n.log) > 0 {
+		if p := &partings[i]; p.Fork.Known && p.Side(n.ID) >= 0 && n.log.Writes(p.Fork.V, last) > 0 {
 			return humanize.Join("Only "+n.Name+" has "+writesSince(p.Fork, p.Since, model.N(last), n.log), line.text)
 		}
 	}

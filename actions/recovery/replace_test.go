@@ -9,13 +9,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const (
-	failedToApply = "WSREP: Inconsistency detected: Inconsistent by consensus on " + history + ":990"
-	appliedAlone  = "WSREP: Vote 0 (success) on " + history + ":990 is inconsistent with group. Leaving cluster."
+	failedToApply = "WSREP: Inconsistency detected: Inconsistent by consensus on " + stateID + ":990"
+	appliedAlone  = "WSREP: Vote 0 (success) on " + stateID + ":990 is inconsistent with group. Leaving cluster."
 )
 
 func (t fixture) flaw(i int, kind model.FlawKind) {
@@ -147,7 +147,7 @@ func TestARestoredBackupIsAPersonsChoice(t *testing.T) {
 	w := down()
 	w.giveUp(2, 3)
 	expect(t, "the backup is kept", w.next(), "full-crash act bootstrap db1")
-	w.Readings["db1:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1}
+	w.Readings["db1:3306"].Recovered = &history.Position{UUID: zero, Seqno: -1}
 	expect(t, "also one without a position", w.next(), "full-crash act bootstrap db1")
 
 	w = oneStopped()

@@ -6,8 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/form"
 	"github.com/galeratop/galeratop/actions/service"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // backupRestored has a backup on db3, whose position is not known yet, beside the running cluster.
@@ -21,7 +21,7 @@ func backupRestored() fixture {
 }
 
 func (t fixture) keepBackup() {
-	t.Readings["db3:3306"].Recovered = &host.Position{UUID: history, Seqno: 900}
+	t.Readings["db3:3306"].Recovered = &history.Position{UUID: stateID, Seqno: 900}
 	t.pastSplit("db1:3306")
 	t.Snapshot.Partings[0].Known = model.PartingDeclared
 }
@@ -35,7 +35,7 @@ func TestNoReturnOfABackupIsForecastBeforeTheChoice(t *testing.T) {
 
 func TestTheQuestionAboutABackupHasItsOutageAsARisk(t *testing.T) {
 	w := backupRestored()
-	w.Readings["db3:3306"].Recovered = &host.Position{UUID: history, Seqno: 900}
+	w.Readings["db3:3306"].Recovered = &history.Position{UUID: stateID, Seqno: 900}
 	if m := w.next(); !asksForSide(m) || m.Question.Risk == "" {
 		t.Errorf("%s has no risk: %+v", signature(m), m.Question)
 	}

@@ -20,7 +20,7 @@ const (
 func waitingLog(seqno int, other string) []string {
 	const note = "2027-01-04 14:14:19 2 [Note] WSREP: "
 	return strings.Split(note+"New COMPONENT: primary = no, bootstrap = no, my_idx = 1, memb_num = 2\n"+
-		note+"================================================\nView:\n"+fmt.Sprintf("  id: %s:%d\n", history, seqno)+
+		note+"================================================\nView:\n"+fmt.Sprintf("  id: %s:%d\n", stateID, seqno)+
 		"  status: non-primary\n  own_index: 1\n  members(2):\n 0: "+other+", unspecified\n 1: "+returnedUUID+", db2\n"+
 		"=================================================\n"+note+"Non-primary view", "\n")
 }

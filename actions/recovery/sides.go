@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/recovery/decide"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/backup"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -136,15 +135,14 @@ func (w *world) nameDecider(m *steps.Move) {
 // own describes the writes that only one side has. The fork is a seqno of one history and means nothing in another:
 // such a side may be far below it and still have taken writes all along.
 func (c *conflict) own(side int, log *splitbrain.Log) string {
-	named := func(history string) bool { return strings.Trim(history, "0-") != "" }
 	s, shared, foreign := sideOf(c.sides[side]), false, false
 	for i, nodes := range c.sides {
-		if other := sideOf(nodes).History; i != side && named(other) {
+		if other := sideOf(nodes).History; i != side && history.IsSet(other) {
 			shared, foreign = shared || other == s.History, foreign || other != s.History
 		}
 	}
 	switch {
-	case !c.Fork.Known || !s.Seqno.Known || named(s.History) && !foreign:
+	case !c.Fork.Known || !s.Seqno.Known || history.IsSet(s.History) && !foreign:
 		return writesSince(c.Fork, c.Since, s.Seqno, log)
 	case shared:
 		return writesSince(c.Fork, c.Since, s.Seqno, log) + "; possibly more if a side of another history is kept"
@@ -156,12 +154,8 @@ func (c *conflict) own(side int, log *splitbrain.Log) string {
 func (e *Evidence) forkOf(sides [][]*node) (at model.Num, since time.Time) {
 	for i, side := range sides {
 		for _, other := range sides[:i] {
-			a, b := e.logOf(side), e.logOf(other)
-			if a == nil || b == nil {
-				continue
-			}
-			if f := splitbrain.Compare(a, b); f != nil && (!at.Known || f.Seqno < at.V) {
-				at, since = model.N(f.Seqno), f.At
+			if f := splitbrain.Compare(e.logOf(side), e.logOf(other)); f != nil && (!at.Known || f.Seqno < at.V) {
+				at, since = model.N(f.Seqno), f.At()
 			}
 		}
 	}
@@ -187,21 +181,13 @@ func writesSince(fork model.Num, since time.Time, last model.Num, log *splitbrai
 	if !fork.Known || !last.Known {
 		return "everything that was written there" + from + "; how much is unknown"
 	}
-	writes := countWrites(fork.V, last.V, log)
+	writes := log.Writes(fork.V, last.V)
 	if writes <= 0 {
 		return "no further writes" + from
 	}
 	// A write-set that lost its certification has a seqno too, and so has a view that the log lacks.
 	count := humanize.Number(int(writes), "transaction or schema change", "transactions and schema changes")
 	return fmt.Sprintf("the write-sets %d to %d, at most %s%s", fork.V, last.V, count, from)
-}
-
-// countWrites returns how many of the seqnos from fork to last are not known to be views.
-func countWrites(fork, last int64, log *splitbrain.Log) int64 {
-	if last < fork {
-		return 0
-	}
-	return last - fork + 1 - log.Views(fork, last)
 }
 
 // sideOf summarises the nodes of one side.
@@ -229,7 +215,7 @@ func sideOf(nodes []*node) steps.Side {
 }
 
 // lastPosition returns a node's position from disk if it is stopped, or else from its last sample.
-func (n *node) lastPosition() host.Position {
+func (n *node) lastPosition() history.Position {
 	if n.state == isStopped {
 		if p := n.reading.Position(); p.Exact() {
 			return p
@@ -239,5 +225,5 @@ func (n *node) lastPosition() host.Position {
 		return p
 	}
 	at := splitbrain.PositionOf(n.Node)
-	return host.Position{UUID: at.History, Seqno: at.Seqno}
+	return history.Position{UUID: at.UUID, Seqno: at.Seqno}
 }

@@ -157,7 +157,7 @@ func (w *world) precedesFounder(n *node) bool {
 		if l == nil || l.Founded == nil || !l.FormerExact || last == nil {
 			return false
 		}
-		together := last.History == l.Former.History && slices.Contains(last.Names, founder.OwnName())
-		return together && at.Exact() && at.UUID == last.History && at.Seqno <= l.Former.Seqno
+		together := last.UUID == l.Former.UUID && slices.Contains(last.Names(), founder.OwnName())
+		return together && at.Exact() && at.UUID == last.UUID && at.Seqno <= l.Former.Seqno
 	})
 }

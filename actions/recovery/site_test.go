@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestOneAnswerDeclaresAllSilentMembers(t *testing.T) {
@@ -93,7 +94,7 @@ func TestARecoveredPositionOutlastsALostLink(t *testing.T) {
 		"its server has run": {logGains: []string{"Starting MariaDB"}},
 	} {
 		recovered := allCrashed().Readings["db3:3306"]
-		recovered.Recovered = &host.Position{Seqno: 7}
+		recovered.Recovered = &history.Position{Seqno: 7}
 		lost := &inventory.Reading{Node: recovered.Node, At: noon.Add(time.Second), Err: c.err}
 		lost.State = host.UnknownState("db3", os.ErrDeadlineExceeded)
 		back := &inventory.Reading{Node: recovered.Node, At: noon.Add(time.Minute), State: new(*recovered.State)}

@@ -127,7 +127,7 @@ func TestSidesAreShownSideBySide(t *testing.T) {
 		t.Fatalf("%+v", m.Sides)
 	}
 	a, b := m.Sides[0], m.Sides[1]
-	if a.Names != "db1 and db2" || a.Seqno != model.N(1200) || a.Clients != model.N(24) || a.History != history ||
+	if a.Names != "db1 and db2" || a.Seqno != model.N(1200) || a.Clients != model.N(24) || a.History != stateID ||
 		b.Names != "db3" || b.Seqno != model.N(1100) || b.Clients != model.N(0) {
 		t.Errorf("%+v", m.Sides)
 	}

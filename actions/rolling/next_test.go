@@ -20,11 +20,12 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 var noon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 
-const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
+const stateID = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 
 // fixture is a healthy group of three with a rolling restart in progress.
 type fixture struct {
@@ -46,8 +47,8 @@ func newFixture() *fixture {
 		}
 		for _, row := range [][2]string{
 			{"wsrep_cluster_status", "Primary"},
-			{"wsrep_cluster_state_uuid", history},
-			{"wsrep_local_state_uuid", history},
+			{"wsrep_cluster_state_uuid", stateID},
+			{"wsrep_local_state_uuid", stateID},
 			{"wsrep_cluster_conf_id", "7"},
 			{"wsrep_cluster_size", "3"},
 			{"wsrep_cluster_weight", "3"},
@@ -75,7 +76,7 @@ func newFixture() *fixture {
 				Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3"}}},
 				DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 				Server:   host.Part[host.Server]{Value: host.Server{Running: true, PID: "7"}},
-				Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: history, Seqno: -1}}},
+				Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: history.Position{UUID: stateID, Seqno: -1}}},
 			},
 		})
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/operations"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -41,7 +41,7 @@ func (c *hostCase) startsHistory() bool {
 }
 
 // ownPosition returns the position of the node's data. That outlasts the grastate.dat which this run sets aside.
-func (c *hostCase) ownPosition() host.Position {
+func (c *hostCase) ownPosition() history.Position {
 	if c.subject.row.id == bootstrapAnew && c.subject.running() {
 		return c.subject.initial.Position()
 	}

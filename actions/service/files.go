@@ -164,7 +164,8 @@ var removeCacheTask = func() task {
 
 var removeEngineTask = func() task {
 	t := changeTask(func(c *hostCase) operations.Change { return operations.RemoveEngineFiles(&c.state().Data.Value) },
-		hasEnded("The files that the server could not read are gone."), "The server cannot start with these files, and the SST provides new ones.")
+		hasEnded("The files that the server could not read are gone."),
+		"The server cannot start with these files, and the SST provides new ones.")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const groupHistory = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
@@ -39,7 +40,7 @@ func newMachines() *machines {
 				Host:     n.Name,
 				DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 				Server:   host.Part[host.Server]{Value: host.Server{Running: true, PID: "71" + string(rune('0'+i))}},
-				Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: groupHistory, Seqno: -1}}},
+				Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: whileRunning}},
 				Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3", "wsrep_cluster_name": "shop"}}},
 				Disk:     host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
 				Data:     host.Part[host.Data]{Value: host.Data{Dir: "/var/lib/mysql", Owner: "mysql:mysql 755", Size: 20 << 30, ParentDisk: host.Disk{Size: 100 << 30, Free: 60 << 30}}},
@@ -108,3 +109,5 @@ func (m *machines) plan(session actions.Session, id string) *actions.Plan {
 	}
 	return p
 }
+
+var whileRunning = history.Position{UUID: groupHistory, Seqno: -1}

@@ -66,7 +66,8 @@ var takeBackTask = func() task {
 		}
 		w.leave(actions.LeftItem{ // in place of the copy's
 			Parts: []string{w.node.ID + from},
-			Text:  "What a failed start had left on " + w.node.Name + " is in " + from + host.ReplacedSuffix + ". Remove it with rm -r.",
+			Text: "What a failed start had left on " + w.node.Name + " is in " + from + host.ReplacedSuffix +
+				". Remove it with rm -r.",
 		})
 		return nil
 	}
@@ -89,7 +90,8 @@ func (c *hostCase) toTakeBack() string {
 func hasCopyToTakeBack(c *hostCase) actions.Check {
 	from := c.toTakeBack()
 	found := cmp.Or(from, "it has data of its own, or no copy that is known to be whole")
-	return actions.Require(from != "", "a whole copy can take the place of what is left", found).RefusedAs("nothing-to-take-back")
+	return actions.Require(from != "", "a whole copy can take the place of what is left",
+		found).RefusedAs("nothing-to-take-back")
 }
 
 // staysHeld keeps anybody else from starting the old data, which could join by IST with other rows than its peers.
@@ -98,13 +100,15 @@ func staysHeld(c *hostCase) actions.Check {
 	if c.state().Held() || c.holdLines() != nil {
 		return actions.Require(true, text, "it is held")
 	}
-	return actions.Require(false, text, c.node.Name+" cannot be held, so read its rows from the copy instead").RefusedAs("not-held")
+	return actions.Require(false, text,
+		c.node.Name+" cannot be held, so read its rows from the copy instead").RefusedAs("not-held")
 }
 
 func hasCopyToRemove(c *hostCase) actions.Check {
 	named := c.subject.order.Copy
 	isOldest := named != "" && c.state().Data.Value.OldestInTheWay() == named
-	return actions.Require(isOldest, "the copy is the oldest, and is not of its present data", named).RefusedAs("copy-needed")
+	return actions.Require(isOldest, "the copy is the oldest, and is not of its present data",
+		named).RefusedAs("copy-needed")
 }
 
 // CopyOf returns the copy that a plan of this package is about.

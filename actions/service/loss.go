@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // This file judges what an SST would cost a node, for plans and for the steps that introduce them.
@@ -84,7 +85,7 @@ func HasDiverged(s *model.Snapshot, id string) bool {
 // byLogs tells whether the error logs place a node's position in the cluster's history.
 func byLogs(s *model.Snapshot, n *model.Node, logs map[string]*splitbrain.Log, r *inventory.Reading) LossVerdict {
 	log, at := logs[n.ID], r.Position()
-	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == splitbrain.Shared }
+	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == history.Shared }
 	switch {
 	case n.Up() || r.State.Server.Value.Running:
 		return LossVerdict{LossUnknown, "its server still runs"}
@@ -106,11 +107,11 @@ func isDamaged(n *model.Node, r *inventory.Reading) bool {
 	return r.Broken != "" || n.Flaw(model.FlawDamaged) != nil
 }
 
-func positionOf(n *model.Node, r *inventory.Reading) splitbrain.Position {
+func positionOf(n *model.Node, r *inventory.Reading) history.Position {
 	if n.Up() {
 		return splitbrain.PositionOf(n)
 	}
-	return splitbrain.Position{History: r.Position().UUID, Seqno: r.Position().Seqno}
+	return r.Position()
 }
 
 // WhyRestored returns the evidence that somebody has put older data on a stopped node, or "". log may be nil.
@@ -123,7 +124,7 @@ func WhyRestored(r *inventory.Reading, log *splitbrain.Log) string {
 		return ""
 	case r.State.Backup && !outvoted:
 		return "its data directory was filled from a backup"
-	case log.RolledBack(splitbrain.Position{History: at.UUID, Seqno: at.Seqno}, noCrash):
+	case log.RolledBack(at, noCrash):
 		return "its data is older than its error log says, as after a restore"
 	}
 	return ""

@@ -12,13 +12,13 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/salvage"
 	"github.com/galeratop/galeratop/collector/db"
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/collector/writeset/sides"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -83,7 +83,7 @@ func (w *hostWork) lostWritesDir() string {
 	return salvage.Dir(filepath.Dir(log))
 }
 
-func (w *hostWork) pagesAt(stop host.Position) salvage.Pages {
+func (w *hostWork) pagesAt(stop history.Position) salvage.Pages {
 	return salvage.PagesOf(w.lostWritesDir(), w.node.Name, stop.UUID, stop.Seqno)
 }
 
@@ -164,9 +164,17 @@ func (w *hostWork) describeLost(saved *salvage.Saved) model.LostWrites {
 	if !at.Exact() {
 		at.Seqno = cmp.Or(saved.Lost.Span().Last, now.Unix())
 	}
+	id := fmt.Sprintf("%.8x", writeset.Checksum(fmt.Appendln(nil, w.node.Name, at.UUID, at.Seqno)))
+	// After a crash, a first attempt may have known no position.
+	if p := w.Divergence(w.node.ID); p != nil {
+		for _, old := range w.LostWrites {
+			if old.Node == w.node.Name && old.At.After(p.Since) {
+				id = old.ID
+			}
+		}
+	}
 	return model.LostWrites{
-		ID:   fmt.Sprintf("%.8x", writeset.Checksum(fmt.Appendln(nil, w.node.Name, at.UUID, at.Seqno))),
-		Node: w.node.Name, First: firstWrite(saved.Lost), Transactions: len(saved.Lost.Transactions),
+		ID: id, Node: w.node.Name, First: firstWrite(saved.Lost), Transactions: len(saved.Lost.Transactions),
 		Incomplete: saved.Lost.Missing() != "", By: statefile.Who(), At: now,
 	}
 }
@@ -227,7 +235,7 @@ func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage
 		kept.Log = log // the collector's may be from before the bootstrap, or not have arrived
 		if at := other.Status(); other.Up() {
 			// With Galera 3, only this shows that anything was written in its last view.
-			log.SetPosition(at.ClusterStateUUID, at.LastCommitted.V)
+			log.SetPosition(history.Position{UUID: at.ClusterStateUUID, Seqno: at.LastCommitted.V})
 		}
 	}
 	if lost.Paged, err = w.pagesAt(w.reading().Position()).Load(); err != nil {

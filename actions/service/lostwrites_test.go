@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
@@ -108,7 +109,7 @@ func TestWritesThatCannotBeSavedAreOpenUntilTheyAreDismissed(t *testing.T) {
 func TestOnlyATryOfThisIncidentCountsAsASave(t *testing.T) {
 	parted := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
 	const before, after = "grastate.dat.galeratop-20260102T025900Z", "grastate.dat.galeratop-20260102T030100Z"
-	member := &host.Grastate{Position: host.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: 7}}
+	member := &host.Grastate{Position: history.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: 7}}
 	for name, c := range map[string]struct {
 		setAside []string
 		grastate *host.Grastate

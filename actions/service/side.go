@@ -65,8 +65,8 @@ func (w *hostWork) stayedBehind(ctx context.Context, kept *model.Node) (names []
 	for _, n := range w.Others(func(n *model.Node) bool { return n != kept }) {
 		together := w.lost(n.ID)
 		if last != nil {
-			ownSide := !slices.Contains(last.Names, kept.OwnName())
-			together = slices.Contains(last.Names, n.OwnName()) && (ownSide || together)
+			ownSide := !slices.Contains(last.Names(), kept.OwnName())
+			together = slices.Contains(last.Names(), n.OwnName()) && (ownSide || together)
 		}
 		if together {
 			names = append(names, n.Name)

@@ -1,8 +1,9 @@
 package errorlog
 
 import (
-	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Kind says what happened, and which fields of an Event are set.
@@ -48,56 +49,19 @@ const (
 type Event struct {
 	Line
 	Kind     Kind
-	Position Position
+	Position history.Position
 	State    string // as Galera writes it: OPEN, PRIMARY, JOINER, JOINED, SYNCED, DONOR/DESYNCED, CLOSED
 	Server   *Server
-	View     *View
-	Transfer *Transfer
+	View     *history.Membership
+	Transfer *history.Transfer
 	Cause    *Cause // of which the line is a trace, whatever the kind; nil if of none
 	Run      *Run
 }
-
-// Position is a state UUID and a seqno; a negative seqno is unknown.
-type Position struct {
-	History string
-	Seqno   int64
-}
-
-// Known reports whether the position names a history and a place in it.
-func (p Position) Known() bool { return strings.Trim(p.History, "0-") != "" && p.Seqno >= 0 }
 
 // Server is what a server says about itself when it starts.
 type Server struct {
 	Version string
 	UID     string // MariaDB's server_uid; "" if not logged
-}
-
-// View is a membership, as one node logged it.
-type View struct {
-	Position
-	Primary bool
-	Members []Member // in the group's order; empty if the log gives only their number
-	Size    int
-	Own     int  // the node's index; -1 if it has left, or if an IST replayed the view
-	FromSST bool // it came with the donor's data
-	// Number counts the views of Galera 3, where they take no seqno of their own. It is 0 with Galera 4.
-	Number int64
-}
-
-// Member is a member of a view. With Galera 3, the UUID may be short or missing, and so may the name.
-type Member struct {
-	UUID, Name string
-}
-
-// Transfer names both ends of a state transfer.
-type Transfer struct {
-	Joiner, Donor Party
-}
-
-// Party is a member by its name, which others may have too, and its index in the view of that moment.
-type Party struct {
-	Index int
-	Name  string
 }
 
 // Ending says how a run ended.

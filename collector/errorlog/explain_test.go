@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestEveryCauseIsCompleteAndEachTraceLeadsToItsOwn(t *testing.T) {
@@ -34,7 +35,7 @@ func errorAt(second int, text string) Event {
 }
 
 func requestAt(second int, joiner string) Event {
-	transfer := &Transfer{Joiner: Party{Name: joiner}, Donor: Party{Name: "db1"}}
+	transfer := &history.Transfer{Joiner: history.Party{Name: joiner}, Donor: history.Party{Name: "db1"}}
 	return Event{Line: Line{At: secondOfTheDay(second)}, Kind: Requested, Transfer: transfer}
 }
 

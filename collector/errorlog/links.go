@@ -6,16 +6,18 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // BrokenLink is a time in which a node had no connection to a member of its view.
 type BrokenLink struct {
-	Line               // the first that says so
-	Address  string    // of the peer: tcp://10.0.0.3:4567
-	Peer     Member    // as far as the log tells
-	Until    time.Time // zero while it lasts
-	Timeouts int       // of attempts to connect
-	Healed   bool      // it ended with a new connection, and not with the peer's membership
+	Line                    // the first that says so
+	Address  string         // of the peer: tcp://10.0.0.3:4567
+	Peer     history.Member // as far as the log tells
+	Until    time.Time      // zero while it lasts
+	Timeouts int            // of attempts to connect
+	Healed   bool           // it ended with a new connection, and not with the peer's membership
 }
 
 // mostBrokenLinks bounds those of a run; the latest are kept.
@@ -48,12 +50,14 @@ func (p *reader) peers() []string {
 }
 
 // member returns the member of the last view at an address. ok is also true where the log begins after that view.
-func (r *life) member(address string) (m Member, ok bool) {
+func (r *life) member(address string) (m history.Member, ok bool) {
 	m.UUID = r.uuids[address]
 	if r.members == nil {
 		return m, !r.Whole
 	}
-	at := slices.IndexFunc(r.members, func(o Member) bool { return m.UUID != "" && strings.HasPrefix(o.UUID, m.UUID) })
+	at := slices.IndexFunc(r.members, func(o history.Member) bool {
+		return m.UUID != "" && strings.HasPrefix(o.UUID, m.UUID)
+	})
 	if at < 0 {
 		return m, false
 	}
@@ -102,8 +106,8 @@ func (p *reader) linkMade() {
 }
 
 // takeView ends the broken links to those who are no longer members: their absence is not the link's.
-func (r *life) takeView(v *View, at time.Time) {
-	r.members = append([]Member{}, v.Members...)
+func (r *life) takeView(v *history.Membership, at time.Time) {
+	r.members = append([]history.Member{}, v.Members...)
 	for i := range r.Links {
 		l := &r.Links[i]
 		if _, isMember := r.member(l.Address); !isMember && l.Until.IsZero() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // message is a line that tells of an event.
@@ -101,16 +102,16 @@ func positioned(kind Kind) func(*reader) {
 const uuidLength = 36
 
 // positionIn returns the first UUID:SEQNO in a text.
-func positionIn(text string) Position {
+func positionIn(text string) history.Position {
 	for colon := uuidLength; colon < len(text); colon++ {
 		if text[colon] != ':' || !isUUID(text[colon-uuidLength:colon]) {
 			continue
 		}
 		if seqno, ok := numberAt(text[colon+1:]); ok {
-			return Position{strings.Clone(text[colon-uuidLength : colon]), seqno}
+			return history.Position{UUID: strings.Clone(text[colon-uuidLength : colon]), Seqno: seqno}
 		}
 	}
-	return Position{Seqno: -1}
+	return history.Position{Seqno: -1}
 }
 
 func isUUID(text string) bool {
@@ -146,7 +147,7 @@ func (p *reader) shifted() {
 	if state == "" {
 		return
 	}
-	p.tell(Event{Kind: Shifted, State: state, Position: Position{Seqno: seqno}})
+	p.tell(Event{Kind: Shifted, State: state, Position: history.Position{Seqno: seqno}})
 	switch state {
 	case "SYNCED":
 		p.synced()
@@ -170,17 +171,17 @@ var (
 	sentForm    = regexp.MustCompile(`(\d+)\.\d+ \((.*)\): State transfer to (-?\d+)\.-?\d+ \((.*)\) (complete|failed)`)
 )
 
-func party(index, name string) Party {
+func party(index, name string) history.Party {
 	i, _ := strconv.Atoi(index)
 	if i < 0 {
-		return Party{Index: -1} // it has left the group
+		return history.Party{Index: -1} // it has left the group
 	}
-	return Party{i, cleanName(name)}
+	return history.Party{Index: i, Name: cleanName(name)}
 }
 
 func (p *reader) requested() {
 	if m := requestForm.FindStringSubmatch(p.line.Text); m != nil {
-		t := &Transfer{Joiner: party(m[1], m[2]), Donor: party(m[3], m[4])}
+		t := &history.Transfer{Joiner: party(m[1], m[2]), Donor: party(m[3], m[4])}
 		p.current().lastDonor = t.Donor.Name
 		p.tell(Event{Kind: Requested, Transfer: t})
 	}
@@ -199,7 +200,7 @@ func (p *reader) sent() {
 		r.heardFailure = r.heardFailure || r.lastDonor == r.Donor
 		r.refusedSST = r.onlyIST && strings.Contains(p.line.Text, "Operation canceled")
 	}
-	p.tell(Event{Kind: kind, Transfer: &Transfer{Joiner: party(m[3], m[4]), Donor: party(m[1], m[2])}})
+	p.tell(Event{Kind: kind, Transfer: &history.Transfer{Joiner: party(m[3], m[4]), Donor: party(m[1], m[2])}})
 }
 
 // offersAddress notes what a host's own name often resolves to. It is no clue yet: nodes may share a host.
@@ -233,6 +234,6 @@ func (p *reader) receivingIST() {
 		has = first
 	}
 	if has >= 0 {
-		p.tell(Event{Kind: ReceivingIST, Position: Position{Seqno: has}})
+		p.tell(Event{Kind: ReceivingIST, Position: history.Position{Seqno: has}})
 	}
 }

@@ -3,6 +3,8 @@ package errorlog
 import (
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Succeeded reports whether the event says that the joiner's SST script has done its work.
@@ -53,5 +55,5 @@ func (p *reader) usual(c *Cause) bool {
 }
 
 func (p *reader) completedSST() {
-	p.tell(Event{Kind: CompletedSST, Position: Position{Seqno: numberAfter(p.line.Text, "seqno: ")}})
+	p.tell(Event{Kind: CompletedSST, Position: history.Position{Seqno: numberAfter(p.line.Text, "seqno: ")}})
 }

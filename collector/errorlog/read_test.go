@@ -18,13 +18,15 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
-const history = "11111111-2222-3333-4444-555555555555"
+const stateID = "11111111-2222-3333-4444-555555555555"
 
 // aJoin is a start of MariaDB that joins by IST.
 const aJoin = `2026-03-01  9:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB source revision 58 server_uid abc= as process 36
-2026-03-01  9:00:00 0 [Note] WSREP: Loading provider /usr/lib/galera/libgalera_smm.so initial position: ` + history + `:40
+2026-03-01  9:00:00 0 [Note] WSREP: Loading provider /usr/lib/galera/libgalera_smm.so initial position: ` +
+	stateID + `:40
 2026-03-01  9:00:00 0 [Note] WSREP: wsrep_load(): loading provider library '/usr/lib/galera/libgalera_smm.so'
 2026-03-01  9:00:01 0 [Note] WSREP: Member 1.0 (db2) requested state transfer from '*any*'. Selected 0.0 (db1)(SYNCED) as donor.
 2026-03-01  9:00:01 0 [Note] WSREP: Shifting PRIMARY -> JOINER (TO: 42)
@@ -33,7 +35,7 @@ const aJoin = `2026-03-01  9:00:00 0 [Note] Starting MariaDB 10.11.19-MariaDB so
 2026-03-01  9:00:03 2 [Note] WSREP: Receiving IST: 2 writesets, seqnos 41-42
 2026-03-01  9:00:04 2 [Note] WSREP: ================================================
 View:
-  id: ` + history + `:42
+  id: ` + stateID + `:42
   status: primary
   protocol_version: 4
   capabilities: MULTI-MASTER, CERTIFICATION
@@ -72,7 +74,8 @@ func TestAJoinIsRead(t *testing.T) {
 		t.Fatalf("got %v, want %v", kinds, want)
 	}
 	view, run := events[6], events[8].Run
-	if v := view.View; v.Position != (Position{history, 42}) || !v.Primary || v.Size != 2 || v.Own != 1 || view.At.Second() != 4 {
+	if v := view.View; v.Position != (history.Position{UUID: stateID, Seqno: 42}) || !v.Primary || v.Size != 2 ||
+		v.Own != 1 || view.At.Second() != 4 {
 		t.Errorf("the view: %+v at %v", v, view.At)
 	}
 	if *events[0].Server != (Server{"10.11.19-MariaDB", "abc="}) || events[5].Position.Seqno != 40 {
@@ -179,14 +182,19 @@ func TestTimesAreReadWithTheirOffset(t *testing.T) {
 
 func TestAViewOfGalera3HasTheMembersOfTheLinesBeforeIt(t *testing.T) {
 	const at = "2026-03-01T09:00:00.000000Z 0 [Note] WSREP: "
-	view := at + "New cluster view: global state: " + history + ":42, view# 3: Primary, number of nodes: 2, my index: 1, protocol version 3\n"
+	view := at + "New cluster view: global state: " + stateID +
+		":42, view# 3: Primary, number of nodes: 2, my index: 1, protocol version 3\n"
 	before := at + "Current view of cluster as seen by this node\nview (view_id(PRIM,a0bdff1f,3)\nmemb {\n\ta0bdff1f,0\n\td0682e09-9989,0\n" +
 		"\t}\njoined {\n\t}\nleft {\n\t}\npartitioned {\n\te0682e09,0\n\t}\n)\n" +
 		at + "New COMPONENT: primary = yes, bootstrap = no, my_idx = 1, memb_num = 2\n" +
-		at + "STATE EXCHANGE: got state msg: " + history + " from 0 (db1)\n" +
-		at + "STATE EXCHANGE: got state msg: " + history + " from 1 (db2)\n"
-	for log, members := range map[string][]Member{view: nil, before + view: {{"a0bdff1f", "db1"}, {"d0682e09", "db2"}}} {
-		want := View{Position: Position{history, 42}, Primary: true, Members: members, Size: 2, Own: 1, Number: 3}
+		at + "STATE EXCHANGE: got state msg: " + stateID + " from 0 (db1)\n" +
+		at + "STATE EXCHANGE: got state msg: " + stateID + " from 1 (db2)\n"
+	both := []history.Member{{UUID: "a0bdff1f", Name: "db1"}, {UUID: "d0682e09", Name: "db2"}}
+	for log, members := range map[string][]history.Member{view: nil, before + view: both} {
+		want := history.Membership{
+			Position: history.Position{UUID: stateID, Seqno: 42}, Primary: true, Members: members,
+			Size: 2, Own: 1, Number: 3,
+		}
 		for _, text := range []string{log, filtered(t, log)} {
 			if got := Parse(text, nil)[0].View; !reflect.DeepEqual(*got, want) {
 				t.Errorf("got %+v, want %+v", got, want)
@@ -197,8 +205,9 @@ func TestAViewOfGalera3HasTheMembersOfTheLinesBeforeIt(t *testing.T) {
 
 // Pieces of logs, in the form of PXC 8.
 const (
-	begins8  = "[System] [MY-010116] [Server] /usr/sbin/mysqld (mysqld 8.0.36-28.1) starting as process 100"
-	loads8   = "[Note] [MY-000000] [Galera] Loading provider /usr/lib64/libgalera_smm.so initial position: " + history + ":-1"
+	begins8 = "[System] [MY-010116] [Server] /usr/sbin/mysqld (mysqld 8.0.36-28.1) starting as process 100"
+	loads8  = "[Note] [MY-000000] [Galera] Loading provider /usr/lib64/libgalera_smm.so initial position: " +
+		stateID + ":-1"
 	synced8  = "[Note] [MY-000000] [Galera] Shifting JOINED -> SYNCED (TO: 1)"
 	ready8   = "[System] [MY-010931] [Server] /usr/sbin/mysqld: ready for connections. Version: '8.0.36-28.1'"
 	odd8     = "[ERROR] [MY-000067] [Server] something odd"
@@ -207,7 +216,7 @@ const (
 	ends8    = "[System] [MY-010910] [Server] /usr/sbin/mysqld: Shutdown complete (mysqld 8.0.36-28.1)"
 	follows8 = "[ERROR] [MY-000000] [WSREP] SST script aborted with error 32 (Broken pipe)"
 	dies8    = "[Note] [MY-000000] [Galera] /usr/sbin/mysqld: Terminated."
-	finds8   = "[System] [MY-000000] [WSREP] Recovered position: " + history + ":7"
+	finds8   = "[System] [MY-000000] [WSREP] Recovered position: " + stateID + ":7"
 	signal8  = "[ERROR] mysqld got signal 11 ;"
 	anHour   = ""
 )

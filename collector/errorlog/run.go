@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // life follows a Run while it is read.
@@ -16,7 +17,7 @@ type life struct {
 	loopback  Line  // in which it offers its donor such an address
 	success   Event // of its last SST
 	ended     time.Time
-	members   []Member          // of its last view; nil before the first
+	members   []history.Member  // of its last view; nil before the first
 	uuids     map[string]string // the first eight digits of the peers', by address
 	// late are the clues after its end: the service manager's, or those of a start that fails before its first line.
 	late []Clue

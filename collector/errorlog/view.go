@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // maxViewLines keeps a view that was cut off from swallowing the rest of the log.
@@ -12,24 +13,24 @@ const maxViewLines = 300
 // viewBlock is a view that is logged over several lines: Galera 4's, or the list of gcomm.
 type viewBlock struct {
 	first Line
-	view  *View // nil for gcomm's
-	left  int   // lines still allowed
+	view  *history.Membership // nil for gcomm's
+	left  int                 // lines still allowed
 }
 
 // gcommView gathers what the provider logs before a view. Galera 3 names the members nowhere else.
 type gcommView struct {
-	members []Member
+	members []history.Member
 	own     int
 }
 
 func (p *reader) beginView() {
 	if strings.TrimSpace(p.line.Text) == "View:" {
-		p.block = &viewBlock{p.line, &View{Own: -1}, maxViewLines}
+		p.block = &viewBlock{p.line, &history.Membership{Own: -1}, maxViewLines}
 	}
 }
 
 func (p *reader) beginViewFromSST() {
-	p.block = &viewBlock{p.line, &View{Own: -1, FromSST: true}, maxViewLines}
+	p.block = &viewBlock{p.line, &history.Membership{Own: -1, FromSST: true}, maxViewLines}
 }
 
 func (p *reader) beginGcommView() {
@@ -51,7 +52,7 @@ func (p *reader) continuesView(l Line) bool {
 	case b.view == nil:
 		taken = p.group.add(text)
 	default:
-		taken = b.view.add(text)
+		taken = addToView(b.view, text)
 	}
 	if !taken {
 		p.endView()
@@ -63,13 +64,14 @@ func (p *reader) continuesView(l Line) bool {
 func (g *gcommView) add(text string) bool {
 	uuid, _, _ := strings.Cut(text, ",")
 	if len(uuid) >= 8 && len(uuid) <= uuidLength && isHex(uuid) {
-		g.members = append(g.members, Member{UUID: strings.Clone(uuid[:8])}) // releases differ in how much more they write
+		// Releases differ in how much more they write.
+		g.members = append(g.members, history.Member{UUID: strings.Clone(uuid[:8])})
 		return true
 	}
 	return text == "memb {" || text == "}" || text == ""
 }
 
-func (v *View) add(text string) bool {
+func addToView(v *history.Membership, text string) bool {
 	key, value, _ := strings.Cut(text, ":")
 	value = strings.TrimSpace(value)
 	switch key {
@@ -85,7 +87,7 @@ func (v *View) add(text string) bool {
 		if !isUUID(uuid) {
 			return strings.HasPrefix(key, "members(")
 		}
-		v.Members = append(v.Members, Member{strings.Clone(uuid), cleanName(name)})
+		v.Members = append(v.Members, history.Member{UUID: strings.Clone(uuid), Name: cleanName(name)})
 	}
 	return true
 }
@@ -98,7 +100,7 @@ func cleanName(name string) string {
 func (p *reader) endView() {
 	b := p.block
 	p.block = nil
-	if b == nil || b.view == nil || b.view.History == "" {
+	if b == nil || b.view == nil || b.view.UUID == "" {
 		return
 	}
 	b.view.Size = len(b.view.Members)
@@ -106,7 +108,7 @@ func (p *reader) endView() {
 	p.tellView(b.view)
 }
 
-func (p *reader) tellView(v *View) {
+func (p *reader) tellView(v *history.Membership) {
 	if v.Own >= v.Size {
 		v.Own = -1
 	}
@@ -124,7 +126,7 @@ func (p *reader) component() {
 	}
 	size := int(numberAfter(p.line.Text, "memb_num = "))
 	if size != len(p.group.members) {
-		p.group.members = make([]Member, min(max(size, 0), maxViewLines))
+		p.group.members = make([]history.Member, min(max(size, 0), maxViewLines))
 	}
 	p.group.own = int(numberAfter(p.line.Text, "my_idx = "))
 }
@@ -147,7 +149,7 @@ func (p *reader) stateMessage() {
 // galera3View reads "New cluster view: global state: UUID:42, view# 3: Primary, number of nodes: 3, my index: 0, ...".
 func (p *reader) galera3View() {
 	text := p.line.Text
-	v := &View{
+	v := &history.Membership{
 		Position: positionIn(text),
 		Primary:  strings.Contains(text, ": Primary,"),
 		Size:     int(max(numberAfter(text, "number of nodes: "), 0)),

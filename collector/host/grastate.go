@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Grastate is what Galera reads in grastate.dat. The seqno is -1 while the server runs and after a crash; a missing
 // file counts as safe to bootstrap for the server.
 type Grastate struct {
-	Position
+	history.Position
 	SafeToBootstrap bool `json:"safe_to_bootstrap"`
 	// Note tells of the lines that Galera reads differently from how they look; "" if there are none.
 	Note string `json:"note,omitempty"`
@@ -33,7 +34,10 @@ const (
 //
 // The error says that the seqno is garbled. The result is still what Galera reads, but not the position of the data.
 func ParseGrastate(text string) (Grastate, error) {
-	r := grastateReader{state: Grastate{Position: Position{UUID: noHistory, Seqno: -1}, SafeToBootstrap: true}, seen: map[string]bool{}}
+	r := grastateReader{
+		state: Grastate{Position: history.Position{UUID: noHistory, Seqno: -1}, SafeToBootstrap: true},
+		seen:  map[string]bool{},
+	}
 	var notes []string
 	var err error
 	number := 0

@@ -97,7 +97,8 @@ func parseProcesses(text string) (list []process, whole bool) {
 		}
 		p.readArguments(fields[3:])
 		// Our own readings have the server print its version and its options, which touches no data.
-		onlyPrints := slices.Contains(fields[3:], noDataDir) || slices.Equal(fields[min(4, len(fields)):], []string{"--version"})
+		onlyPrints := slices.Contains(fields[3:], noDataDir) ||
+			slices.Equal(fields[min(4, len(fields)):], []string{"--version"})
 		if !strings.HasPrefix(fields[1], "Z") && !onlyPrints {
 			list = append(list, p)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -304,7 +305,8 @@ func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 }
 
 func TestABackupIsToldFromWhatAnSSTHasLeft(t *testing.T) {
-	blank, member := &Grastate{Position: Position{noHistory, -1}}, &Grastate{Position: Position{"a", -1}}
+	blank, member := &Grastate{Position: history.Position{UUID: noHistory, Seqno: -1}},
+		&Grastate{Position: history.Position{UUID: "a", Seqno: -1}}
 	for name, c := range map[string]struct {
 		files string
 		saved *Grastate

@@ -47,8 +47,10 @@ func (s *State) ToTakeBack(proved func(dir string) bool) string {
 	if d.MovePlan.complete {
 		return d.MovePlan.Resumes
 	}
-	isOverwritten := s.Empty || slices.Contains(s.Leftovers.Value, transferMark) || slices.Contains(s.Leftovers.Value, transferDir)
-	if saved := s.Grastate.Value; !isOverwritten || len(d.Copies) == 0 || !s.mayRename() || (saved != nil && saved.Exact()) {
+	isOverwritten := s.Empty || slices.Contains(s.Leftovers.Value, transferMark) ||
+		slices.Contains(s.Leftovers.Value, transferDir)
+	if saved := s.Grastate.Value; !isOverwritten || len(d.Copies) == 0 || !s.mayRename() ||
+		(saved != nil && saved.Exact()) {
 		return ""
 	}
 	if newest := strings.TrimSuffix(d.Copies[len(d.Copies)-1], ElsewhereSuffix); proved(newest) {
@@ -68,7 +70,8 @@ func (s *State) mayRename() bool {
 		return false
 	case d.ParentDisk.mount == "", d.ParentDisk.mount != s.Disk.Value.mount:
 		return false
-	case len(d.Outside) > 0, len(d.Missed) > 0, len(s.sstEffects().empties) > 0, slices.ContainsFunc(d.Elsewhere, isOfEngine):
+	case len(d.Outside) > 0, len(d.Missed) > 0, len(s.sstEffects().empties) > 0,
+		slices.ContainsFunc(d.Elsewhere, isOfEngine):
 		return false // InnoDB does not start with only some of its files
 	}
 	return usualTablespace.MatchString(s.nextOptions()["innodb_data_file_path"])

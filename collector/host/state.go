@@ -8,28 +8,11 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // noHistory is the UUID of a node that has no history, or does not know its own.
 const noHistory = "00000000-0000-0000-0000-000000000000"
-
-// Position is a node's position in a history. A seqno of -1 means unknown.
-type Position struct {
-	UUID  string `json:"uuid"`
-	Seqno int64  `json:"seqno"`
-}
-
-func (p Position) String() string { return p.UUID + ":" + strconv.FormatInt(p.Seqno, 10) }
-
-// HasHistory reports whether the UUID is set. A zero UUID in a crashed node's grastate.dat proves nothing, since the
-// provider also clears it during DDL (SavedState::mark_unsafe); use the recovered position.
-func (p Position) HasHistory() bool { return p.UUID != "" && p.UUID != noHistory }
-
-// Exact reports whether UUID and seqno are both known. The zero UUID counts, since a group can run without a history.
-func (p Position) Exact() bool { return p.UUID != "" && p.Seqno >= 0 }
-
-// Blank reports whether the data was never in a group.
-func (p Position) Blank() bool { return !p.HasHistory() && !p.Exact() }
 
 var uuidForm = lazy.Regexp(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
@@ -73,17 +56,17 @@ var recoveredForm = lazy.Regexp(`(?:Recovered position:?|--wsrep_start_position=
 
 // ParseRecovered finds the position that the server or galera_recovery printed;
 // the last one counts.
-func ParseRecovered(text string) (Position, error) {
+func ParseRecovered(text string) (history.Position, error) {
 	all := recoveredForm().FindAllStringSubmatch(text, -1)
 	if all == nil {
-		return Position{Seqno: -1}, errors.New("the output names no recovered position")
+		return history.Position{Seqno: -1}, errors.New("the output names no recovered position")
 	}
 	last := all[len(all)-1]
 	seqno, err := strconv.ParseInt(last[2], 10, 64)
 	if err != nil || !uuidForm().MatchString(last[1]) {
-		return Position{Seqno: -1}, fmt.Errorf("the recovered position %s:%s cannot be read", last[1], last[2])
+		return history.Position{Seqno: -1}, fmt.Errorf("the recovered position %s:%s cannot be read", last[1], last[2])
 	}
-	return Position{last[1], seqno}, nil
+	return history.Position{UUID: last[1], Seqno: seqno}, nil
 }
 
 // Disk is the space of the file system that holds a directory, in bytes.

@@ -267,7 +267,8 @@ func (v *variable) arguments() []Argument {
 	for word := range strings.FieldsSeq(v.value) {
 		word = strings.TrimPrefix(unquoted(word), "$")
 		if strings.HasPrefix(word, "--") && !secret.InArgument(word) {
-			out = append(out, Argument{Text: model.Printable(word, lineLimit), From: v.from, Transient: v.transient, undo: v.undo})
+			out = append(out,
+				Argument{Text: model.Printable(word, lineLimit), From: v.from, Transient: v.transient, undo: v.undo})
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // This file tells from the error log where a server stands that waits for a Primary Component.
@@ -23,8 +24,8 @@ func WaitsToFollow(state *State, leader *model.Node) bool {
 	if view == nil || view.Primary || view.Own < 0 || int64(view.Size) != own.ClusterSize.Or(0) {
 		return false
 	}
-	isLeader := func(m errorlog.Member) bool { return m.UUID == own.GcommUUID }
-	if !slices.ContainsFunc(view.Members, isLeader) || view.History != own.ClusterStateUUID || view.Seqno < 0 {
+	isLeader := func(m history.Member) bool { return m.UUID == own.GcommUUID }
+	if !slices.ContainsFunc(view.Members, isLeader) || view.UUID != own.ClusterStateUUID || view.Seqno < 0 {
 		return false
 	}
 	last, oldest := own.LastCommitted.Or(-1), own.CachedDownto.Or(0)
@@ -33,8 +34,8 @@ func WaitsToFollow(state *State, leader *model.Node) bool {
 }
 
 // currentView returns the last view of the server that runs now, or nil.
-func currentView(lines []string) (view *errorlog.View) {
-	var ofRun *errorlog.View
+func currentView(lines []string) (view *history.Membership) {
+	var ofRun *history.Membership
 	for _, e := range errorlog.Parse(strings.Join(lines, "\n"), time.UTC) {
 		if e.Kind == errorlog.Viewed {
 			ofRun = e.View

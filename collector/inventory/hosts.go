@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/access"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Hosts is how the hosts of a cluster's nodes are reached. The zero value reaches
@@ -81,7 +82,7 @@ type Reading struct {
 	// State is never nil; all its parts are unknown when Err is set.
 	State *host.State
 	// Recovered is the position recovered from the stopped server; nil if recovery was not tried or failed.
-	Recovered *host.Position
+	Recovered *history.Position
 	// Broken is the server's error if position recovery found its data unreadable.
 	Broken string
 	// StartFailure is any other error that kept the server from recovering its position.
@@ -121,14 +122,14 @@ func (r *Reading) IncompleteSST() bool {
 }
 
 // Position returns the recovered position, or else the one in grastate.dat. The seqno is -1 if unknown.
-func (r *Reading) Position() host.Position {
+func (r *Reading) Position() history.Position {
 	switch {
 	case r.Recovered != nil:
 		return *r.Recovered
 	case r.State != nil && r.State.Grastate.Known() && r.State.Grastate.Value != nil:
 		return r.State.Grastate.Value.Position
 	}
-	return host.Position{Seqno: -1}
+	return history.Position{Seqno: -1}
 }
 
 // LacksHistory reports whether grastate.dat is missing or has no history UUID.

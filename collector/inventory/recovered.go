@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // CarryOver returns r with what an earlier reading has learnt by recovering the position or saving writes, if that is
@@ -61,9 +62,9 @@ func endsAlike(before, now []string, held bool) bool {
 }
 
 // positionIn returns the position in grastate.dat, or zero if there is no file.
-func positionIn(s *host.State) host.Position {
+func positionIn(s *host.State) history.Position {
 	if s.Grastate.Value == nil {
-		return host.Position{}
+		return history.Position{}
 	}
 	return s.Grastate.Value.Position
 }

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestARecoveredPositionCountsUntilAServerHasRunOnTheData(t *testing.T) {
-	at := host.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: 7}
+	at := history.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: 7}
 	for name, c := range map[string]struct {
 		change   func(*inventory.Reading)
 		outdated string
@@ -54,7 +54,7 @@ func TestARecoveredPositionCountsUntilAServerHasRunOnTheData(t *testing.T) {
 		}
 	}
 	newer := actiontest.CrashedReading()
-	newer.Recovered = &host.Position{UUID: at.UUID, Seqno: 8}
+	newer.Recovered = &history.Position{UUID: at.UUID, Seqno: 8}
 	older := actiontest.CrashedReading()
 	older.Recovered = &at
 	if newer.CarryOver(older).Recovered.Seqno != 8 || newer.CarryOver(nil) != newer {

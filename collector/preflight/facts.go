@@ -4,6 +4,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/preflight/trial"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Facts is the input to Decide.
@@ -28,7 +29,7 @@ type Facts struct {
 	Size model.Num
 	// Recovered is the position recovered from InnoDB. It is nil if recovery was not requested, or failed with
 	// NotRecovered.
-	Recovered    *host.Position
+	Recovered    *history.Position
 	NotRecovered string
 
 	Peers []Peer // the other members, from any source
@@ -66,7 +67,7 @@ type Peer struct {
 	Answer  Answer `json:"answer"`
 	Text    string `json:"text,omitempty"` // the connection error
 	// Position is nil if the peer's host was not read.
-	Position *host.Position `json:"position,omitempty"`
+	Position *history.Position `json:"position,omitempty"`
 }
 
 // Answer is the result of a TCP connection to a peer's group port.

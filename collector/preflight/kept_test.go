@@ -24,9 +24,9 @@ func TestTheOnlyCopyOfKeptWritesIsNotReplaced(t *testing.T) {
 	}{
 		"voted out":            {[]change{grastate(nothing, -1, false)}, true},
 		"grastate.dat removed": {[]change{noGrastate}, true},
-		"ahead of the group":   {[]change{grastate(history, 2000, false)}, true},
-		"out of the gcache":    {[]change{grastate(history, 5, false)}, true},
-		"within the gcache":    {[]change{grastate(history, 500, false)}, true},
+		"ahead of the group":   {[]change{grastate(stateID, 2000, false)}, true},
+		"out of the gcache":    {[]change{grastate(stateID, 5, false)}, true},
+		"within the gcache":    {[]change{grastate(stateID, 500, false)}, true},
 		"nothing left to lose": {[]change{empty}, false},
 		"given up by a person": {[]change{noGrastate, givenUp}, false},
 	} {
@@ -42,7 +42,8 @@ func TestTheSideThatLostIsNotBootstrappedFrom(t *testing.T) {
 		down := func(name string) *model.Node {
 			return &model.Node{ID: name + ":3306", Name: name, Address: name + ":3306"}
 		}
-		f := stopped(answering(down("db1"), down("db2")), keptAlone, peers(Closed, Closed), grastate(history, 500, true), bootstrapping)
+		f := stopped(answering(down("db1"), down("db2")), keptAlone, peers(Closed, Closed), grastate(stateID, 500, true),
+			bootstrapping)
 		sides := f.Snapshot.Partings[0].Sides
 		sides[0].Kept = ""
 		sides[kept].Kept = model.KeptByChoice

@@ -130,7 +130,7 @@ func TestAJoinNeedsATransferThatWorks(t *testing.T) {
 	older := donors(func(d *Donor) { d.Sample.Server.Release = 100612 })
 	noSocat := func(f *Facts) { uninstall(&f.Around.Transfer, "socat") }
 	db1Full := func(f *Facts) { f.Around.Donors[0].Disk.Value.Free = 0 }
-	rsync, crashed := option("wsrep_sst_method", "rsync"), grastate(history, -1, false)
+	rsync, crashed := option("wsrep_sst_method", "rsync"), grastate(stateID, -1, false)
 	checkNeedCases(t, []needCase{
 		{"no socat", []change{noSocat}, Fails, "program-missing"},
 		{"rsync needs none", []change{noSocat, rsync}, JoinIST, "forecast"},

@@ -10,10 +10,11 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/reasontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const (
-	history = "11111111-1111-1111-1111-111111111111"
+	stateID = "11111111-1111-1111-1111-111111111111"
 	nothing = "00000000-0000-0000-0000-000000000000"
 )
 
@@ -25,7 +26,7 @@ func stopped(changes ...change) *Facts {
 		Name: "db3",
 		State: &host.State{
 			DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
-			Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: history, Seqno: 500}}},
+			Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: history.Position{UUID: stateID, Seqno: 500}}},
 			Disk:     host.Part[host.Disk]{Value: host.Disk{Free: 10 << 30}},
 		},
 		Options: host.Part[host.Effective]{Value: host.Effective{Values: map[string]string{
@@ -57,7 +58,7 @@ func unclear(name string, printed ...string) change {
 
 func grastate(uuid string, seqno int64, safe bool) change {
 	return func(f *Facts) {
-		f.State.Grastate.Value = &host.Grastate{Position: host.Position{UUID: uuid, Seqno: seqno}, SafeToBootstrap: safe}
+		f.State.Grastate.Value = &host.Grastate{Position: history.Position{UUID: uuid, Seqno: seqno}, SafeToBootstrap: safe}
 	}
 }
 
@@ -99,7 +100,7 @@ func view(members ...string) change {
 func size(bytes int64) change { return func(f *Facts) { f.Size = model.N(bytes) } }
 
 func at(peer int, uuid string, seqno int64) change {
-	return func(f *Facts) { f.Peers[peer].Position = &host.Position{UUID: uuid, Seqno: seqno} }
+	return func(f *Facts) { f.Peers[peer].Position = &history.Position{UUID: uuid, Seqno: seqno} }
 }
 
 // node is a member that answers over SQL and holds the write-sets 100 to 1000.
@@ -108,7 +109,7 @@ func node(name, status string, state model.State, members string) *model.Node {
 	s.Server.NodeName, s.Server.Incoming, s.Server.ClusterName = name, name+":3306", "shop"
 	s.Status = model.Status{
 		ClusterStatus: status, ClusterSize: model.N(int64(len(strings.Split(members, ",")))), LocalState: model.N(int64(state)), ConfID: model.N(7),
-		IncomingAddrs: members, Ready: model.On, ClusterStateUUID: history, LocalStateUUID: history,
+		IncomingAddrs: members, Ready: model.On, ClusterStateUUID: stateID, LocalStateUUID: stateID,
 		LastCommitted: model.N(1000), CachedDownto: model.N(100), Segment: model.N(0),
 	}
 	if status != model.Primary {
@@ -151,8 +152,11 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		reason string
 	}{
 		{"inside the window", stopped(group()), JoinIST, CodeSafe, "forecast: db"},
-		{"outside of it", stopped(group(), grastate(history, 50, false)), JoinSST, CodeConsent, "forecast: gcache 57"},
-		{"outside of it, agreed", stopped(group(), grastate(history, 50, false), acceptSST, size(5<<30)), JoinSST, CodeSafe, "forecast: 5.0 GiB"},
+		{"outside of it", stopped(group(), grastate(stateID, 50, false)), JoinSST, CodeConsent, "forecast: gcache 57"},
+		{
+			"outside of it, agreed", stopped(group(), grastate(stateID, 50, false), acceptSST, size(5<<30)), JoinSST,
+			CodeSafe, "forecast: 5.0 GiB",
+		},
 		{"no grastate.dat", stopped(group(), noGrastate), JoinSST, CodeConsent, "forecast: no grastate.dat"},
 		{"an empty directory", stopped(group(), empty), JoinSST, CodeConsent, "forecast: empty"},
 		{"no history", stopped(group(), grastate(nothing, -1, false)), JoinSST, CodeConsent, "forecast: grastate.dat history"},
@@ -160,10 +164,14 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"a transfer broke off", stopped(group(), func(f *Facts) { f.State.Leftovers.Value = []string{"sst_in_progress"} }), JoinSST, CodeConsent, "forecast: interrupted"},
 		{"too little room", stopped(group(), noGrastate, size(20<<30), acceptSST), Fails, CodeDown, "no-room: 20 GiB 128 MiB 11 GiB"},
 		{"just enough room", stopped(group(), noGrastate, size(10<<30)), JoinSST, CodeConsent, "forecast: 90%"},
-		{"crashed", stopped(group(), grastate(history, -1, false)), Join, CodeUnknown, "forecast: --recover-position"},
-		{"crashed and recovered", stopped(group(), grastate(history, -1, false), func(f *Facts) { f.Recovered = &host.Position{UUID: history, Seqno: 600} }), JoinIST, CodeSafe, "forecast: db"},
-		{"recovered something else", stopped(group(), grastate(history, -1, false), func(f *Facts) { f.Recovered = &host.Position{UUID: nothing, Seqno: -1} }), JoinSST, CodeConsent, "forecast: match history"},
-		{"ahead of the group", stopped(group(), grastate(history, 1005, false)), Refused, CodeDown, "forecast: 5 ahead"},
+		{"crashed", stopped(group(), grastate(stateID, -1, false)), Join, CodeUnknown, "forecast: --recover-position"},
+		{"crashed and recovered", stopped(group(), grastate(stateID, -1, false), func(f *Facts) {
+			f.Recovered = placeIn(stateID, 600)
+		}), JoinIST, CodeSafe, "forecast: db"},
+		{"recovered something else", stopped(group(), grastate(stateID, -1, false), func(f *Facts) {
+			f.Recovered = placeIn(nothing, -1)
+		}), JoinSST, CodeConsent, "forecast: match history"},
+		{"ahead of the group", stopped(group(), grastate(stateID, 1005, false)), Refused, CodeDown, "forecast: 5 ahead"},
 		{"no donor", stopped(answering(node("db1", model.Primary, model.StateDonor, "db1:3306")), noGrastate), Waits, CodeDown, "forecast: Synced"},
 		{"another name", stopped(group(), option("wsrep_cluster_name", "store")), Refused, CodeDown, "other-name: store db1 shop"},
 		{
@@ -178,7 +186,7 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		},
 		{
 			"another name, as the first",
-			stopped(bootstrapping, peers(down, down), at(0, history, 5), othersCalled("store")),
+			stopped(bootstrapping, peers(down, down), at(0, stateID, 5), othersCalled("store")),
 			SecondCluster, CodeHarm, "other-name: shop store",
 		},
 		{
@@ -196,7 +204,7 @@ func TestWhatAStartWouldDo(t *testing.T) {
 
 		{"nobody can log in", stopped(), Join, CodeUnknown, "member-listens: db1:4567 db2:4567"},
 		{
-			"nobody can log in, and it runs", stopped(runs, grastate(history, -1, false)),
+			"nobody can log in, and it runs", stopped(runs, grastate(stateID, -1, false)),
 			Join, CodeUnknown, "member-listens: running",
 		},
 		{"nobody can log in, a copy is agreed to", stopped(acceptSST), Join, CodeSafe, "member-listens"},
@@ -207,19 +215,26 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"nobody alive", stopped(peers(down, down)), Fails, CodeDown, "all-down"},
 		{"a view that waits", stopped(peers(down, down), view("a", "b", "c")), Waits, CodeDown, "saved-view: 3"},
 		{"a view that is not used", stopped(peers(down, down), view("a", "b", "c"), option("wsrep_provider_options", "pc.recovery = false;")), Fails, CodeDown, "all-down"},
-		{"a view of its own", stopped(peers(down, down), view("a"), grastate(history, 5, true)), Bootstrap, CodeSafe, "left-last: itself"},
+		{
+			"a view of its own", stopped(peers(down, down), view("a"), grastate(stateID, 5, true)), Bootstrap, CodeSafe,
+			"left-last: itself",
+		},
 		{"a view of its own beside others", stopped(view("a"), group()), Unknown, CodeUnknown, "restores-primary: db1 db2"},
 		{"a view of its own beside others whom it does not reach", stopped(view("a"), group(), peers(down, Silent)), SecondCluster, CodeHarm, "restores-primary: db1 db2"},
 
 		{"empty address, others alive, left first", stopped(option("wsrep_cluster_address", emptyAddress)), Refused, CodeDown, "not-safe"},
-		{"empty address, others alive, left last", stopped(option("wsrep_cluster_address", emptyAddress), grastate(history, 500, true)), SecondCluster, CodeHarm, "others-alive: db1:4567 db2:4567"},
+		{"empty address, others alive, left last", stopped(option("wsrep_cluster_address", emptyAddress),
+			grastate(stateID, 500, true)), SecondCluster, CodeHarm, "others-alive: db1:4567 db2:4567"},
 		{"empty address, others alive, new directory", stopped(option("wsrep_cluster_address", emptyAddress), noGrastate, group()), SecondCluster, CodeHarm, "others-alive: (db1, db2)"},
 		{"empty address, others alive, empty directory", stopped(option("wsrep_cluster_address", emptyAddress), empty), SecondCluster, CodeHarm, "others-alive"},
 		{"empty address, others without quorum", stopped(option("wsrep_cluster_address", emptyAddress), noGrastate, peers(Silent, Silent), answering(node("db1", model.NonPrimary, model.StateInitialized, "db1:3306"))), SecondCluster, CodeHarm, "others-alive: (db1)"},
 		{"empty address, grastate.dat unreadable", stopped(option("wsrep_cluster_address", emptyAddress), func(f *Facts) { f.State.Grastate.Unknown = "denied" }), SecondCluster, CodeHarm, "others-alive: denied"},
-		{"empty address, silence", stopped(option("wsrep_cluster_address", emptyAddress), grastate(history, 500, true), peers(Silent, down)), Unknown, CodeUnknown, "members-unknown: db1:4567"},
-		{"empty address, nobody known", stopped(option("wsrep_cluster_address", emptyAddress), grastate(history, 500, true), noPeers), Unknown, CodeUnknown, "members-unknown"},
-		{"empty address, nobody alive, left last", stopped(option("wsrep_cluster_address", emptyAddress), grastate(history, 500, true), peers(down, down)), Bootstrap, CodeConsent, "left-last"},
+		{"empty address, silence", stopped(option("wsrep_cluster_address", emptyAddress), grastate(stateID, 500, true),
+			peers(Silent, down)), Unknown, CodeUnknown, "members-unknown: db1:4567"},
+		{"empty address, nobody known", stopped(option("wsrep_cluster_address", emptyAddress),
+			grastate(stateID, 500, true), noPeers), Unknown, CodeUnknown, "members-unknown"},
+		{"empty address, nobody alive, left last", stopped(option("wsrep_cluster_address", emptyAddress),
+			grastate(stateID, 500, true), peers(down, down)), Bootstrap, CodeConsent, "left-last"},
 		{"empty address, nobody alive, new directory", stopped(option("wsrep_cluster_address", emptyAddress), noGrastate, peers(down, down)), Unknown, CodeUnknown, "no-data"},
 		{"empty address, runs in a group", stopped(option("wsrep_cluster_address", emptyAddress), runs, as(node("db3", model.Primary, model.StateSynced, "db1:3306,db3:3306"), node("db1", model.Primary, model.StateSynced, "db1:3306,db3:3306"))), Refused, CodeDown, "not-safe"},
 		{"empty address, runs, not asked", stopped(option("wsrep_cluster_address", emptyAddress), runs), SecondCluster, CodeHarm, "others-alive: unless running"},
@@ -228,20 +243,43 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"wildcard address, nobody alive, left first", stopped(option("wsrep_cluster_address", "gcomm://0.0.0.0"), peers(down, down)), LosesWrites, CodeHarm, "not-safe"},
 		{"a list that begins with nobody", stopped(option("wsrep_cluster_address", "gcomm://,db1,db2")), SecondCluster, CodeHarm, "others-alive: skips"},
 		{"a list that begins with every address", stopped(option("wsrep_cluster_address", "gcomm://0.0.0.0:4567,db1,db2")), SecondCluster, CodeHarm, "others-alive: skips"},
-		{"wsrep_new_cluster in a file", stopped(option("wsrep_new_cluster", "TRUE"), grastate(history, 500, true)), SecondCluster, CodeHarm, "others-alive: wsrep_new_cluster"},
-		{"left behind by a script", stopped(func(f *Facts) { f.State.Bootstraps.Value = "/run/x is there" }, grastate(history, 500, true)), SecondCluster, CodeHarm, "others-alive: /run/x"},
+		{
+			"wsrep_new_cluster in a file", stopped(option("wsrep_new_cluster", "TRUE"), grastate(stateID, 500, true)),
+			SecondCluster, CodeHarm, "others-alive: wsrep_new_cluster",
+		},
+		{"left behind by a script", stopped(func(f *Facts) {
+			f.State.Bootstraps.Value = "/run/x is there"
+		}, grastate(stateID, 500, true)), SecondCluster, CodeHarm, "others-alive: /run/x"},
 
-		{"as the first, others alive", stopped(bootstrapping, grastate(history, 500, true)), SecondCluster, CodeHarm, "others-alive: first"},
-		{"as the first, nobody alive, left last", stopped(bootstrapping, grastate(history, 500, true), peers(down, down)), Bootstrap, CodeSafe, "left-last: safe_to_bootstrap 1"},
+		{
+			"as the first, others alive", stopped(bootstrapping, grastate(stateID, 500, true)), SecondCluster, CodeHarm,
+			"others-alive: first",
+		},
+		{
+			"as the first, nobody alive, left last", stopped(bootstrapping, grastate(stateID, 500, true), peers(down, down)),
+			Bootstrap, CodeSafe, "left-last: safe_to_bootstrap 1",
+		},
 		{"as the first, nobody alive, left first", stopped(bootstrapping, peers(down, down)), Refused, CodeDown, "not-safe"},
-		{"as the first, another is newer", stopped(bootstrapping, grastate(history, 500, true), peers(down, down), at(1, history, 501)), LosesWrites, CodeHarm, "behind: db2:4567 " + history + ":501"},
-		{"as the first, another is older", stopped(bootstrapping, grastate(history, 500, true), peers(down, down), at(1, history, 499)), Bootstrap, CodeSafe, "left-last"},
-		{"as the first, another has data", stopped(bootstrapping, empty, peers(down, down), at(0, history, 1)), LosesWrites, CodeHarm, "behind: db1:4567"},
-		{"as the first, crashed", stopped(bootstrapping, grastate(history, -1, true), peers(down, down)), Unknown, CodeUnknown, "position-unknown"},
-		{"as the first, without an address", stopped(bootstrapping, option("wsrep_cluster_address", ""), grastate(history, 500, true), peers(down, down)), Bootstrap, CodeSafe, "left-last: first"},
+		{"as the first, another is newer", stopped(bootstrapping, grastate(stateID, 500, true), peers(down, down),
+			at(1, stateID, 501)), LosesWrites, CodeHarm, "behind: db2:4567 " + stateID + ":501"},
+		{"as the first, another is older", stopped(bootstrapping, grastate(stateID, 500, true), peers(down, down),
+			at(1, stateID, 499)), Bootstrap, CodeSafe, "left-last"},
+		{
+			"as the first, another has data", stopped(bootstrapping, empty, peers(down, down), at(0, stateID, 1)),
+			LosesWrites, CodeHarm, "behind: db1:4567",
+		},
+		{
+			"as the first, crashed", stopped(bootstrapping, grastate(stateID, -1, true), peers(down, down)), Unknown,
+			CodeUnknown, "position-unknown",
+		},
+		{"as the first, without an address", stopped(bootstrapping, option("wsrep_cluster_address", ""),
+			grastate(stateID, 500, true), peers(down, down)), Bootstrap, CodeSafe, "left-last: first"},
 
 		{"grastate.dat is elsewhere", stopped(bootstrapping, option("wsrep_data_home_dir", "/srv/galera")), SecondCluster, CodeHarm, "others-alive: grastate.dat /srv/galera"},
-		{"a server on another port", stopped(bootstrapping, grastate(history, 500, true), peers(down, Serves)), Unknown, CodeUnknown, "members-unknown: db2:4567"},
+		{
+			"a server on another port", stopped(bootstrapping, grastate(stateID, 500, true), peers(down, Serves)), Unknown,
+			CodeUnknown, "members-unknown: db2:4567",
+		},
 		{"an unknown variable beside others", stopped(func(f *Facts) { f.Options.Value.Faults = []string{"mariadbd: unknown variable 'x=1'"} }, option("wsrep_cluster_address", emptyAddress), noGrastate), SecondCluster, CodeHarm, "others-alive: 'x=1'"},
 		{"no library beside others", stopped(func(f *Facts) { f.Provider.Value = false }, option("wsrep_cluster_address", emptyAddress), noGrastate), SecondCluster, CodeHarm, "others-alive: library"},
 		{"an unknown variable", stopped(func(f *Facts) { f.Options.Value.Faults = []string{"mariadbd: unknown variable 'x=1'"} }, option("wsrep_cluster_address", emptyAddress)), Fails, CodeDown, "bad-options: 'x=1'"},
@@ -277,7 +315,7 @@ func TestWhatAStartWouldDo(t *testing.T) {
 }
 
 func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
-	crashed, givenUp := grastate(history, 1, false), func(f *Facts) { f.GivenUp = true }
+	crashed, givenUp := grastate(stateID, 1, false), func(f *Facts) { f.GivenUp = true }
 	const emptyAddress = "gcomm://"
 	guard := func(f *Facts) { f.Guard = true }
 	primary := func(name string) *model.Node { return node(name, model.Primary, model.StateSynced, name+":3306") }
@@ -297,9 +335,15 @@ func TestAGuardStopsOnlyWhatCouldDoHarm(t *testing.T) {
 		"fails, and joins":       {stopped(guard, func(f *Facts) { f.Provider.Value = false }), CodeSafe},
 		"a view of its own":      {stopped(guard, view("a"), group()), CodeUnknown},
 		"an unreadable view":     {stopped(guard, group(), func(f *Facts) { f.State.Gvwstate.Unknown = "x" }), CodeUnknown},
-		"the right first one":    {stopped(guard, bootstrapping, grastate(history, 500, true), peers(Closed, Closed)), CodeSafe},
-		"a second cluster":       {stopped(guard, option("wsrep_cluster_address", emptyAddress), noGrastate), CodeHarm},
-		"founding in silence":    {stopped(guard, bootstrapping, grastate(history, 500, true), peers(Closed, Silent)), CodeUnknown},
+		"the right first one": {
+			stopped(guard, bootstrapping, grastate(stateID, 500, true), peers(Closed, Closed)),
+			CodeSafe,
+		},
+		"a second cluster": {stopped(guard, option("wsrep_cluster_address", emptyAddress), noGrastate), CodeHarm},
+		"founding in silence": {
+			stopped(guard, bootstrapping, grastate(stateID, 500, true), peers(Closed, Silent)),
+			CodeUnknown,
+		},
 		"founding for the first": {stopped(guard, option("wsrep_cluster_address", emptyAddress), empty, peers(Closed, Closed)), CodeUnknown},
 		"no Galera":              {stopped(guard, option("wsrep_on", "FALSE")), CodeHarm},
 		"no options":             {stopped(guard, func(f *Facts) { f.Options.Unknown = "x" }), CodeUnknown},
@@ -321,7 +365,7 @@ func TestSilenceIsNeverSafe(t *testing.T) {
 			"a view of its own": {view("a")}, "a copy is agreed to": {acceptSST}, "empty": {empty},
 		} {
 			for _, answers := range [][]Answer{{silence, silence}, {silence, Closed}, {Closed, silence}} {
-				f := stopped(append([]change{grastate(history, 500, true), peers(answers...)}, changes...)...)
+				f := stopped(append([]change{grastate(stateID, 500, true), peers(answers...)}, changes...)...)
 				if v := Decide(f); v.Code == CodeSafe || v.Unchecked == nil {
 					t.Errorf("%s, %v: %+v", name, answers, v)
 				}
@@ -410,4 +454,8 @@ func FuzzGroupAddress(f *testing.F) {
 			t.Errorf("%q is checked and does not found", text)
 		}
 	})
+}
+
+func placeIn(uuid string, seqno int64) *history.Position {
+	return &history.Position{UUID: uuid, Seqno: seqno}
 }

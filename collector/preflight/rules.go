@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -193,9 +193,9 @@ func (c *analysis) unlessForeign(v *Verdict) *Verdict {
 
 // hasOtherHistory reports whether the histories of other members are known, and the node's is none of them.
 func (c *analysis) hasOtherHistory() bool {
-	var theirs []host.Position
+	var theirs []history.Position
 	for _, n := range c.members() {
-		theirs = append(theirs, host.Position{UUID: n.Status().ClusterStateUUID})
+		theirs = append(theirs, history.Position{UUID: n.Status().ClusterStateUUID})
 	}
 	for _, p := range c.Peers {
 		if p.Position != nil {
@@ -206,8 +206,8 @@ func (c *analysis) hasOtherHistory() bool {
 	if own == nil || !own.HasHistory() {
 		return false
 	}
-	shared := slices.ContainsFunc(theirs, func(p host.Position) bool { return p.UUID == own.UUID })
-	return !shared && slices.ContainsFunc(theirs, host.Position.HasHistory)
+	shared := slices.ContainsFunc(theirs, func(p history.Position) bool { return p.UUID == own.UUID })
+	return !shared && slices.ContainsFunc(theirs, history.Position.HasHistory)
 }
 
 // listsOnlyStrangers reports whether wsrep_cluster_address names members, but none of the other known nodes.
@@ -287,7 +287,7 @@ const needsFullCopy = "Do not let it rejoin by IST: stop it, keep a copy of its 
 // divergence returns why the node's data is not the group's, or "". A node that was Primary on its own keeps the
 // history's UUID, so it would get an IST and report Synced with other rows.
 func (c *analysis) divergence() string {
-	at := host.Position{Seqno: -1}
+	at := history.Position{Seqno: -1}
 	g := c.State.Grastate
 	if g.Value != nil {
 		at = *cmp.Or(c.Recovered, &g.Value.Position)
@@ -300,7 +300,7 @@ func (c *analysis) divergence() string {
 	case n != nil && n.Status().InPrimary():
 		return ""
 	}
-	return splitbrain.Why(c.Snapshot, c.Self, splitbrain.Position{History: at.UUID, Seqno: at.Seqno})
+	return splitbrain.Why(c.Snapshot, c.Self, at)
 }
 
 // forecast says how the node joins the Primary Component.

@@ -37,7 +37,7 @@ func TestTheNodesOwnFaultsEndAStart(t *testing.T) {
 		"a fault":                     {stopped(group(), tried(fault)), "own-fault", CodeDown},
 		"and an accepted SST":         {stopped(tried(fault), acceptSST), "own-fault", CodeDown},
 		"danger comes first":          {stopped(group(), tried(fault), bootstrapping, noGrastate), "others-alive", CodeHarm},
-		"a bootstrap needs no script": {stopped(tried(script), bootstrapping, peers(Closed, Closed), grastate(history, 5, true)), "left-last", 0},
+		"a bootstrap needs no script": {lastToLeave(tried(script), bootstrapping), "left-last", 0},
 		"an IST keeps the files":      {stopped(group(), tried(engine)), "own-fault", CodeDown},
 		"an SST replaces them":        {stopped(group(), tried(engine), noGrastate), "forecast", CodeConsent},
 		"a size, untried":             {stopped(group(), providerOptions("gcache.size=1GB")), "own-fault", CodeDown},
@@ -86,4 +86,8 @@ func TestAnOptionThatLetsDataDifferIsNamedAndStopsNoStart(t *testing.T) {
 	if !named || v.Code != CodeSafe || len(v.Do) != len(plain.Do)+1 {
 		t.Errorf("%+v", v)
 	}
+}
+
+func lastToLeave(changes ...change) *Facts {
+	return stopped(append(changes, peers(Closed, Closed), grastate(stateID, 5, true))...)
 }

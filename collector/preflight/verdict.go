@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Verdict is what a start would do, and how that is known.
@@ -280,8 +281,8 @@ func (c *analysis) stateElsewhere() string {
 const runningUnread = "the server is running, and its position could not be read"
 
 // position returns the node's position at startup. blank explains why it has none, missing why it is unknown.
-func (c *analysis) position() (at host.Position, blank, missing string) {
-	none := host.Position{Seqno: -1}
+func (c *analysis) position() (at history.Position, blank, missing string) {
+	none := history.Position{Seqno: -1}
 	switch {
 	case c.Empty.Known() && c.Empty.Value:
 		return none, "its data directory is empty", ""

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const (
@@ -19,7 +20,7 @@ const (
 
 func loadedAt(seqno int) string {
 	const line = "2026-03-01 12:00:50 0 [Note] WSREP: Loading provider libgalera_smm.so initial position: %s:%d\n"
-	return restart + fmt.Sprintf(line, history, seqno)
+	return restart + fmt.Sprintf(line, stateID, seqno)
 }
 
 func TestDamageOutlastsTheLogUntilTheNodeIsRebuiltOrShownSound(t *testing.T) {
@@ -88,7 +89,8 @@ func TestALogShowsThatOlderDataWasPutInPlace(t *testing.T) {
 		"it has been a member since":     {stopped + loadedAt(20) + initialPosition(20) + view(21, true, 0, "1"), 25, false},
 		"a crash has lost its last view": {ran, 9, false},
 	} {
-		if got := ParseLog(c.log, time.UTC).RolledBack(Position{history, c.seqno}, false); got != c.rolledBack {
+		if got := ParseLog(c.log, time.UTC).RolledBack(history.Position{UUID: stateID, Seqno: c.seqno},
+			false); got != c.rolledBack {
 			t.Errorf("%s: %v", name, got)
 		}
 	}
@@ -96,7 +98,7 @@ func TestALogShowsThatOlderDataWasPutInPlace(t *testing.T) {
 
 func TestANewHistoryBeginsWhereTheDataWasAndNotWhereTheLogWas(t *testing.T) {
 	stopped := loadedAt(5) + view(10, true, 0, "1", "2") + view(30, false, 0, "1") + shutdown
-	founded := strings.Replace(view(1, true, 0, "1"), history, "22222222-1111-1111-1111-111111111111", 1)
+	founded := strings.Replace(view(1, true, 0, "1"), stateID, "22222222-1111-1111-1111-111111111111", 1)
 	if l := ParseLog(stopped+loadedAt(12)+founded, time.UTC); l.Former.Seqno != 12 || !l.FormerExact {
 		t.Errorf("with the position of the data: %+v, %v", l.Former, l.FormerExact)
 	}

@@ -7,18 +7,15 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
-
-type nodeLog struct {
-	node *model.Node
-	log  *Log
-}
 
 // applyLogs records the SSTs and forks that the logs show, and reports whether anything changed.
 func (r *record) applyLogs(s *model.Snapshot, logs []nodeLog) bool {
 	byAge := slices.SortedFunc(slices.Values(logs), byCopy)
 	next := loggedPartings(logs)
-	changed := r.extendSides(s, logs, next)
+	changed := r.retract(s, logs, next)
+	changed = r.extendSides(s, logs, next) || changed
 	for _, t := range byAge {
 		if t.log.Copied.IsZero() {
 			continue
@@ -35,6 +32,36 @@ func (r *record) applyLogs(s *model.Snapshot, logs []nodeLog) bool {
 	return changed
 }
 
+// retract removes the partings that two logs have shown, and that a third explains by a hole in one of them. One that
+// the logs merely no longer show stays, and so does one that a person has acted on.
+func (r *record) retract(s *model.Snapshot, logs []nodeLog, next []parting) bool {
+	before := len(r.Partings)
+	r.Partings = slices.DeleteFunc(r.Partings, func(p parting) bool {
+		shown := slices.ContainsFunc(next, func(n parting) bool { return n.Fork == p.Fork })
+		return p.Known == model.PartingLogged && !shown && p.Decided.IsZero() && p.isRefuted(s, logs)
+	})
+	return len(r.Partings) != before
+}
+
+func (p *parting) isRefuted(s *model.Snapshot, logs []nodeLog) bool {
+	for i, a := range logs {
+		for _, b := range logs[:i] {
+			if !p.separates(s, a.node.ID, b.node.ID) {
+				continue
+			}
+			pair := together([]nodeLog{a, b})
+			f := Compare(pair[0].log, pair[1].log)
+			stands := func(l *Log) bool {
+				return l.node.Has(f.Seqno, &f.A.Membership) || l.node.Has(f.Seqno, &f.B.Membership)
+			}
+			if f != nil && model.N(f.Seqno) == p.Fork && (!stands(a.log) || !stands(b.log)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // donorOf returns the ID of the node that served the last SST in a log, or "" if that is not known.
 func donorOf(t nodeLog, s *model.Snapshot, logs []nodeLog) string {
 	candidates := slices.Clone(logs)
@@ -42,7 +69,7 @@ func donorOf(t nodeLog, s *model.Snapshot, logs []nodeLog) string {
 		candidates = append(candidates, nodeLog{node: n})
 	}
 	for _, o := range candidates {
-		if o.node.ID != t.node.ID && o.served(t.log.sst()) {
+		if o.node.ID != t.node.ID && o.forHistory().GaveSST(&t.log.Trace) {
 			return o.node.ID
 		}
 	}
@@ -59,13 +86,13 @@ func (r *record) extendSides(s *model.Snapshot, logs []nodeLog, next []parting) 
 			continue
 		}
 		for _, t := range logs {
-			order := t.log.viewAt(p.Fork.V)
+			order := t.log.node.ViewAt(p.Fork.V)
 			if order == nil || slices.ContainsFunc(p.Members, func(m member) bool { return p.find(&m, s.Nodes) == t.node }) {
 				continue
 			}
 			at := slices.IndexFunc(logs, func(o nodeLog) bool {
-				m, own := p.memberFor(s, o.node.ID), o.log.viewAt(p.Fork.V)
-				return m != nil && m.At.Equal(o.log.Copied) && own != nil && own.same(order)
+				m, own := p.memberFor(s, o.node.ID), o.log.node.ViewAt(p.Fork.V)
+				return m != nil && m.At.Equal(o.log.Copied) && own == order
 			})
 			if at >= 0 {
 				p.Members = append(p.Members, memberOf(t.node, p.memberFor(s, logs[at].node.ID).Side))
@@ -80,7 +107,7 @@ func (r *record) extendSides(s *model.Snapshot, logs []nodeLog, next []parting) 
 func loggedPartings(logs []nodeLog) []parting {
 	type pair struct {
 		a, b nodeLog
-		fork *Fork
+		fork *history.Fork
 	}
 	var pairs []pair
 	for i := range logs {
@@ -106,20 +133,21 @@ func loggedPartings(logs []nodeLog) []parting {
 
 // partingAt returns the parting at a fork, and the side of each node that took part or has since received a side's
 // data. Nodes that were absent have no side.
-func partingAt(logs []nodeLog, f *Fork) (p parting, side map[string]int) {
-	p, side = parting{Since: f.At, Fork: model.N(f.Seqno), Known: model.PartingLogged}, map[string]int{}
-	var orders []*View
+func partingAt(logs []nodeLog, f *history.Fork) (p parting, side map[string]int) {
+	p, side = parting{Since: f.At(), Fork: model.N(f.Seqno), Known: model.PartingLogged}, map[string]int{}
+	var orders []*history.View
 	for _, t := range logs {
-		v := t.log.viewAt(f.Seqno)
-		if v == nil || v.History != f.A.History {
+		v := t.log.node.ViewAt(f.Seqno)
+		if v == nil || v.UUID != f.A.UUID {
 			continue
 		}
-		i := slices.IndexFunc(orders, v.same)
+		i := slices.Index(orders, v)
 		if i < 0 {
 			i, orders = len(orders), append(orders, v)
 			p.Proof = append(p.Proof, model.Evidence{
 				Node: t.node.Name, Variable: "error log",
-				Value: fmt.Sprintf("from seqno %d on in the group of %s, since %s", f.Seqno, strings.Join(v.Names, ", "), formatTime(v.At)),
+				Value: fmt.Sprintf("from seqno %d on in the group of %s, since %s",
+					f.Seqno, strings.Join(v.Names(), ", "), formatTime(v.Began())),
 			})
 		}
 		p.addMember(t, i)
@@ -136,7 +164,7 @@ func partingAt(logs []nodeLog, f *Fork) (p parting, side map[string]int) {
 
 func (p *parting) addMember(t nodeLog, side int) {
 	m := memberOf(t.node, side)
-	m.History, m.At = t.log.history, t.log.Copied // the log already accounts for this SST
+	m.History, m.At = t.log.Position().UUID, t.log.Copied // the log already accounts for this SST
 	p.Members = append(p.Members, m)
 }
 
@@ -146,11 +174,12 @@ func byCopy(a, b nodeLog) int { return a.log.Copied.Compare(b.log.Copied) }
 // sideOfCopy returns the side whose data a node received by SST after the fork. Only the donor identifies it: the SST
 // hides the node's earlier data, and members of one view may still differ.
 func sideOfCopy(t nodeLog, logs []nodeLog, side map[string]int, fork int64) (at int, ok bool) {
-	if _, known := side[t.node.ID]; known || t.log.Copied.IsZero() || len(t.log.segments) == 0 || t.log.segments[0].from <= fork {
+	if _, known := side[t.node.ID]; known || t.log.Copied.IsZero() || t.log.node.First() <= fork {
 		return 0, false
 	}
 	i := slices.IndexFunc(logs, func(o nodeLog) bool {
-		return o.served(t.log.sst()) && o.log.history == t.log.history && o.log.Copied.Before(t.log.Copied)
+		sameHistory := o.log.Position().UUID == t.log.Position().UUID
+		return o.log.node.GaveSST(&t.log.Trace) && sameHistory && o.log.Copied.Before(t.log.Copied)
 	})
 	if i < 0 {
 		return 0, false
@@ -217,11 +246,11 @@ func (r *record) closeConverged(s *model.Snapshot, logs []nodeLog) bool {
 	return changed
 }
 
-// consistent reports whether the nodes are in the same view and have not diverged.
+// consistent reports whether the nodes are in the same view, and are proven not to have diverged.
 func consistent(logs []*Log) bool {
 	for i, l := range logs {
-		last := l.lastView()
-		if !l.inView || last == nil || !last.same(logs[0].lastView()) {
+		last := l.LastView()
+		if !l.InView || last == nil || !last.Same(&logs[0].LastView().Membership) || l.node.HasHole() {
 			return false
 		}
 		for _, o := range logs[:i] {

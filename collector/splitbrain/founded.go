@@ -5,15 +5,16 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Founded detects that one node recently started a new history while others still had later writes of the previous one;
 // it returns nil if the logs do not show that. An empty gcomm:// does this to a cluster that was down: every joiner
 // gets the founder's data.
 func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
-	history := primaryHistory(s)
-	founder := founderOf(s, logs, history)
-	if founder == nil || history == "" {
+	uuid := primaryHistory(s)
+	founder := founderOf(s, logs, uuid)
+	if founder == nil || uuid == "" {
 		return nil
 	}
 	base := logs[founder.ID].Former
@@ -24,28 +25,31 @@ func Founded(s *model.Snapshot, logs map[string]*Log) *model.Founding {
 			continue
 		}
 		had, since, over := l.Former, l.FormerSince, true
-		if l.history != history { // its data is still there
-			had, since, over = Position{l.history, l.seqno}, l.since, false
+		if l.Position().UUID != uuid { // its data is still there
+			had, since, over = l.Position(), l.Since, false
 		}
 		// Only data from before the bootstrap counts, not that of a node that diverged later and was rebuilt.
-		if had.History != "" && since.Before(f.At) && had.History != history && (had.History != base.History || had.Seqno > base.Seqno) {
-			f.Without = append(f.Without, model.FormerPosition{Node: n.ID, History: had.History, Seqno: had.Seqno, Replaced: over})
+		lacking := had.UUID != base.UUID || had.Seqno > base.Seqno
+		if had.UUID != "" && since.Before(f.At) && had.UUID != uuid && lacking {
+			former := model.FormerPosition{Node: n.ID, History: had.UUID, Seqno: had.Seqno, Replaced: over}
+			f.Without = append(f.Without, former)
 		}
 	}
 	if f.Without == nil {
 		return nil
 	}
 	slices.SortStableFunc(f.Without, func(a, b model.FormerPosition) int { return cmp.Compare(b.Seqno, a.Seqno) })
-	if base.History == f.Without[0].History {
+	if base.UUID == f.Without[0].History {
 		f.Base = model.N(base.Seqno)
 	}
 	return f
 }
 
 // founderOf returns the node that recently started a history alone, or nil.
-func founderOf(s *model.Snapshot, logs map[string]*Log, history string) *model.Node {
+func founderOf(s *model.Snapshot, logs map[string]*Log, uuid string) *model.Node {
 	for _, n := range s.Nodes {
-		if l := logs[n.ID]; l != nil && l.Founded != nil && l.history == history && s.At.Sub(l.Founded.At) < recentWindow {
+		l := logs[n.ID]
+		if l != nil && l.Founded != nil && l.Position().UUID == uuid && s.At.Sub(l.Founded.At) < history.Recent {
 			return n
 		}
 	}
@@ -68,23 +72,8 @@ func primaryHistory(s *model.Snapshot) string {
 func (b *Store) FillFounded(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	history := primaryHistory(s)
-	if !slices.ContainsFunc(b.known.Partings, func(p parting) bool { return p.NewHistory == history && history != "" }) {
+	uuid := primaryHistory(s)
+	if uuid == "" || !slices.ContainsFunc(b.known.Partings, func(p parting) bool { return p.NewHistory == uuid }) {
 		s.Founded = Founded(s, b.logs)
-	}
-}
-
-// saveFormer saves the current position before data of another history replaces it.
-func (l *Log) saveFormer(by string) {
-	if l.history == "" && l.loaded.known() && l.loaded.History != by { // the log begins with this start
-		l.Former, l.FormerSince, l.FormerExact = l.loaded, l.From, true
-	}
-	if l.history != "" && l.history != by && l.seqno >= 0 {
-		l.Former, l.FormerSince = Position{l.history, l.seqno}, l.since
-		l.FormerExact = l.loaded.known() && l.loaded.History == l.history
-		// After a crash, the log lacks the last seqnos. Otherwise a higher position is a stale option of the start.
-		if l.FormerExact && (l.loaded.Seqno < l.seqno || !l.reached.left) {
-			l.Former = l.loaded
-		}
 	}
 }

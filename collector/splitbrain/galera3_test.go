@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const galera3History = "11111111-2222-3333-4444-555555555555"
@@ -49,8 +51,8 @@ func TestViewsOfGalera3TakeNoSeqno(t *testing.T) {
 		"apart, and then stopped":  {rest, left + galera3View(4, 150, "c") + galera3View(-1, 155, "c"), 200, 155, 151},
 	} {
 		a, b := ParseLog(c.a, time.UTC), ParseLog(c.b, time.UTC)
-		a.SetPosition(galera3History, c.atA)
-		b.SetPosition(galera3History, c.atB)
+		a.SetPosition(history.Position{UUID: galera3History, Seqno: c.atA})
+		b.SetPosition(history.Position{UUID: galera3History, Seqno: c.atB})
 		var got int64
 		if f := Compare(a, b); f != nil {
 			got = f.Seqno

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // recorded parses the error logs of three real nodes after an incident, filtered as a host returns them. In each, node3
@@ -135,7 +136,7 @@ func TestWhatCountsAsDivergence(t *testing.T) {
 		"lines of other sources between those of one": {all + view(9, true, 0, "1") + view(12, false, -1), strings.ReplaceAll(all+view(9, true, 0, "3")+view(14, false, -1), "View:", "WSREP_SST: [INFO] x\nView:"), 9},
 	} {
 		a, b := ParseLog(c.a, time.UTC), ParseLog(c.b, time.UTC)
-		for _, f := range []*Fork{Compare(a, b), Compare(b, a)} {
+		for _, f := range []*history.Fork{Compare(a, b), Compare(b, a)} {
 			if got := f; got == nil && c.want != 0 || got != nil && got.Seqno != c.want {
 				t.Errorf("%s: %+v, want %d", name, got, c.want)
 			}

@@ -2,10 +2,10 @@ package splitbrain
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // member is a stored node. It has several identifiers because each may change.
@@ -63,7 +63,7 @@ func memberOf(n *model.Node, side int) member {
 // historyOf returns the state UUID of the node's data, or "". A disconnected node has no cluster state UUID.
 func historyOf(n *model.Node) string {
 	for _, uuid := range []string{n.Status().ClusterStateUUID, n.Status().LocalStateUUID} {
-		if strings.Trim(uuid, "0-") != "" {
+		if history.IsSet(uuid) {
 			return uuid
 		}
 	}

@@ -21,8 +21,8 @@ func (b *Store) NoteFor(s *model.Snapshot, holder string) hostnotes.Note {
 		losers, g.Nodes = append(losers, n.ID), append(g.Nodes, lists.AppendNew(n.Hosts(), n.Name))
 	}
 	g.History = keptHistory(s, losers, logs)
-	if l := logs[holder]; l != nil && len(l.views) > 0 {
-		g.After = l.views[len(l.views)-1].At
+	if l := logs[holder]; l != nil && len(l.Views) > 0 {
+		g.After = l.Views[len(l.Views)-1].At
 	}
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -39,7 +39,7 @@ func (r *record) lastDecision(s *model.Snapshot) (last time.Time) {
 	for i := range r.Partings {
 		p := &r.Partings[i]
 		if slices.ContainsFunc(p.Members, func(m member) bool { return p.find(&m, s.Nodes) != nil }) {
-			last = later(last, p.Decided)
+			last = slices.MaxFunc([]time.Time{last, p.Decided}, time.Time.Compare)
 		}
 	}
 	return last
@@ -101,7 +101,7 @@ func speakForNow(s *model.Snapshot, logs []nodeLog, holders map[*Log]*hostnotes.
 	}
 	last := LatestView(all)
 	return allRead && last != nil && slices.ContainsFunc(logs, func(t nodeLog) bool {
-		return holders[t.log] != nil && t.log.lastView() != nil && t.log.lastView().same(last)
+		return holders[t.log] != nil && t.log.LastView() != nil && t.log.LastView().Same(&last.Membership)
 	})
 }
 
@@ -114,13 +114,13 @@ func isCalled(n *model.Node, names []string) bool {
 // showsNoReturn reports whether the log goes back to a decision, and has nobody join since who may be the node with
 // these names. So a note ends by itself, also if the node was rebuilt without galeratop.
 func (l *Log) showsNoReturn(g *hostnotes.GivenUp, names []string) bool {
-	if len(l.views) == 0 || l.views[0].At.After(g.After) {
+	if len(l.Views) == 0 || l.Views[0].At.After(g.After) {
 		return false
 	}
 	others := slices.Concat(g.Kept, slices.Concat(g.Nodes...))
-	for i, v := range l.views[1:] {
-		for _, name := range v.Names {
-			joins := v.At.After(g.After) && !slices.Contains(l.views[i].Names, name)
+	for i, v := range l.Views[1:] {
+		for _, name := range v.Names() {
+			joins := v.At.After(g.After) && !slices.Contains(l.Views[i].Names(), name)
 			if joins && (slices.Contains(names, name) || !slices.Contains(others, name)) {
 				return false
 			}

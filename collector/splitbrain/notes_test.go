@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/hostnotes"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestANoteHoldsWhicheverLogIsReadFirst(t *testing.T) {
@@ -47,7 +48,7 @@ func TestALogThatBeginsWithANewHistoryKnowsTheDataBeforeIt(t *testing.T) {
 	const former = "22222222-2222-2222-2222-222222222222"
 	l := ParseLog("2026-03-01 11:00:00 0 [Note] WSREP: Loading provider /usr/lib/galera/libgalera_smm.so "+
 		"initial position: "+former+":13\n"+view(1, true, 0, "1"), time.UTC)
-	if l.Former != (Position{former, 13}) || !l.FormerExact {
+	if l.Former != (history.Position{UUID: former, Seqno: 13}) || !l.FormerExact {
 		t.Errorf("%+v", l.Former)
 	}
 }

@@ -14,7 +14,8 @@ func withOutsiders(last ...string) *model.Snapshot {
 	s := snapshotOf(time.Hour, "db1+db2 db3 db4")
 	for _, n := range s.Nodes[2:] {
 		st := &n.Sample.Status
-		st.ClusterStatus, st.ClusterStateUUID, st.LocalStateUUID = model.Disconnected, "00000000-0000-0000-0000-000000000000", history
+		st.ClusterStatus, st.ClusterStateUUID, st.LocalStateUUID = model.Disconnected,
+			"00000000-0000-0000-0000-000000000000", stateID
 		st.LocalState, st.IncomingAddrs, st.ClusterSize = model.N(0), "", model.N(0)
 		read := model.Reading{At: s.At}
 		rows := make([]model.Member, len(last))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // A node that is given up while it does not answer is only presumed dead. If it has served since, the person has
@@ -76,18 +77,18 @@ func viewSince(s *model.Snapshot, n *model.Node, l *Log, since time.Time) func(*
 	if c := s.ComponentOf(n.ID); n.Up() && c != nil && c.Primary && n.Sample.At.After(since) {
 		return func(o *model.Node) bool { return slices.Contains(c.Nodes, o.ID) || slices.Contains(c.Silent, o.ID) }
 	}
-	var view *View
+	var view *history.Entry
 	switch {
 	case l == nil:
-	case l.inView && !n.Up(): // no log has the time of a crash
-		view = l.lastView()
-	case l.servedUntil.After(since):
-		view = l.servedIn
+	case l.InView && !n.Up(): // no log has the time of a crash
+		view = l.LastView()
+	case l.ServedUntil.After(since):
+		view = l.Served
 	}
 	if view == nil {
 		return nil
 	}
-	return func(o *model.Node) bool { return o == n || slices.Contains(view.Names, o.OwnName()) }
+	return func(o *model.Node) bool { return o == n || slices.Contains(view.Names(), o.OwnName()) }
 }
 
 // reopen moves nodes from a declared parting to one that is undecided. Until a person chooses, the clients stay with

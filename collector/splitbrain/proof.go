@@ -6,106 +6,143 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
-// Proof is the logs' answer to whether two nodes hold the same events up to a seqno.
-type Proof uint8
+// These are the questions to the history. A nil Log is one that was not read.
 
-// Results of Log.Shares.
-const (
-	Unproven Proof = iota // a log is missing or does not go back that far
-	Shared                // the same view ordered it on both nodes
-	Parted                // different views ordered it
-)
-
-// Shares compares two nodes' data up to a seqno. Both logs must belong to the same history.
-func (l *Log) Shares(o *Log, seqno int64) Proof {
-	if l == nil || o == nil || l.history == "" || l.history != o.history {
-		return Unproven
-	}
-	for {
-		x := l.segmentAt(seqno)
-		if x == nil {
-			return Unproven
-		}
-		if x.view == nil {
-			// Received by IST, in the group's order: check what preceded it.
-			seqno = x.from - 1
-			continue
-		}
-		y := o.segmentAt(seqno)
-		switch {
-		case y == nil || y.view == nil:
-			return Unproven
-		case !x.view.same(y.view):
-			return Parted
-		}
-		if f := Compare(l, o); f != nil && f.Seqno <= seqno {
-			return Parted // they diverged earlier and merged again
-		}
-		return Shared
-	}
-}
-
-// segmentAt returns the segment that contains a seqno, or nil. The last one may be open-ended.
-func (l *Log) segmentAt(seqno int64) *segment {
-	for i := range l.segments {
-		if x := &l.segments[i]; x.from <= seqno && seqno <= x.to {
-			return x
-		}
-	}
-	return nil
-}
-
-// Logs returns the parsed error logs by node ID, with gaps filled from the donors' logs.
+// Logs returns the error logs by node ID. Their answers come from the history of all of them.
 func (b *Store) Logs() map[string]*Log {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	ids, logs := slices.Sorted(maps.Keys(b.logs)), make([]nodeLog, 0, len(b.logs))
-	for _, id := range ids {
-		logs = append(logs, nodeLog{log: b.logs[id]})
+	return maps.Clone(b.logs)
+}
+
+type nodeLog struct {
+	node *model.Node
+	log  *Log
+}
+
+func (t nodeLog) forHistory() history.Log {
+	l := history.Log{Trace: &history.Trace{}, Label: t.node.Name, NameIsShared: t.node.SharedName != ""}
+	l.UUID = t.node.Status().GcommUUID
+	if t.log != nil {
+		trace := t.log.Trace // a pointer into the Log would keep each earlier History alive
+		l.Trace = &trace
 	}
-	out := make(map[string]*Log, len(ids))
-	for i, t := range withDonorSegments(logs) {
-		out[ids[i]] = t.log
+	return l
+}
+
+// together returns copies of the logs that are parts of one history.
+func together(logs []nodeLog) []nodeLog {
+	traces := make([]history.Log, len(logs))
+	for i, t := range logs {
+		traces[i] = t.forHistory()
+	}
+	out := make([]nodeLog, len(logs))
+	for i, n := range history.Of(traces...).Nodes {
+		l := *logs[i].log
+		l.node, l.events = n, nil
+		out[i] = nodeLog{logs[i].node, &l}
 	}
 	return out
 }
 
+// nodesOf returns two logs as nodes of one history: that of all logs if both are from one reading of a Store.
+func nodesOf(a, b *Log) (_, _ *history.Node) {
+	if a.node.Beside(b.node) {
+		return a.node, b.node
+	}
+	h := history.Of(history.Log{Trace: &a.Trace}, history.Log{Trace: &b.Trace})
+	return h.Nodes[0], h.Nodes[1]
+}
+
+// Compare returns the first event on which the data of two nodes differs, or nil if the logs show none.
+func Compare(a, b *Log) *history.Fork {
+	if a == nil || b == nil {
+		return nil
+	}
+	x, y := nodesOf(a, b)
+	return x.Fork(y)
+}
+
+// Shares compares two nodes' data up to a seqno.
+func (l *Log) Shares(o *Log, seqno int64) history.Proof {
+	if l == nil || o == nil {
+		return history.Unproven
+	}
+	x, y := nodesOf(l, o)
+	return x.Shares(y, seqno)
+}
+
+func (l *Log) data() *history.Node {
+	switch {
+	case l == nil:
+		return &history.Node{}
+	case l.node == nil:
+		return history.Of(history.Log{Trace: &l.Trace}).Nodes[0]
+	}
+	return l.node
+}
+
+// Writes returns how many seqnos of a range are not known to be views.
+func (l *Log) Writes(from, to int64) int64 { return l.data().Writes(from, to) }
+
+// Traced reports whether the log shows where any of the node's write-sets came from.
+func (l *Log) Traced() bool { return l != nil && l.HasData() }
+
+// Company returns the names of the other members in the last view in which the node was not alone.
+func (l *Log) Company() []string {
+	if l == nil {
+		return nil
+	}
+	return l.Companions()
+}
+
+// RolledBack is Trace.HasBeenPast.
+func (l *Log) RolledBack(at history.Position, noCrash bool) bool {
+	return l != nil && l.HasBeenPast(at, noCrash)
+}
+
+// LatestView returns the newest of the logs' last views, or nil.
+func LatestView(logs map[string]*Log) (newest *history.Entry) {
+	for _, l := range logs {
+		if l == nil {
+			continue
+		}
+		if v := l.LastView(); v != nil && (newest == nil || v.At.After(newest.At)) {
+			newest = v
+		}
+	}
+	return newest
+}
+
 // EqualSince returns the time from which the logs prove that the members hold the same events. A member is doubtful if
-// its log is missing, was rotated recently, or starts at a seqno that other logs cover: where it was until then is
-// unknown.
+// its log is missing, has a hole, was rotated recently, or starts at a seqno that other logs cover: where it was until
+// then is unknown.
 func EqualSince(logs map[string]*Log, members []*model.Node, now time.Time) (since time.Time, doubtful []*model.Node) {
 	for _, n := range members {
 		l := logs[n.ID]
-		if l == nil || l.lastView() == nil || l.Copied.IsZero() && (l.recentlyRotated(now) || l.startsLate(logs, members)) {
+		unproven := l == nil || l.LastView() == nil || l.data().HasHole()
+		if unproven || l.Copied.IsZero() && (l.recentlyRotated(now) || l.startsLate(logs, members)) {
 			doubtful = append(doubtful, n)
 			continue
 		}
-		if from := later(l.From, l.Copied); from.After(since) {
-			since = from
-		}
+		since = slices.MaxFunc([]time.Time{since, l.From, l.Copied}, time.Time.Compare)
 	}
 	return since, doubtful
 }
 
-// recentWindow is how long recovery from an incident may still be going on.
-const recentWindow = 24 * time.Hour
-
 // recentlyRotated reports whether the log starts recently and includes no server start.
 func (l *Log) recentlyRotated(now time.Time) bool {
-	return !l.hasStartup && now.Sub(l.From) < recentWindow
+	return !l.HasStartup && now.Sub(l.From) < history.Recent
 }
 
 // startsLate reports whether another member's log covers the seqno just before this one starts.
 func (l *Log) startsLate(logs map[string]*Log, members []*model.Node) bool {
-	base := l.segments[0].from - 1
+	base := l.data().First() - 1
 	return slices.ContainsFunc(members, func(n *model.Node) bool {
 		o := logs[n.ID]
-		if o == nil || o == l || o.history != l.history {
-			return false
-		}
-		x := o.segmentAt(base)
-		return x != nil && x.view != nil
+		return o != nil && o != l && o.Position().UUID == l.Position().UUID && o.data().ViewAt(base) != nil
 	})
 }

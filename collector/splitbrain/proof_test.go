@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestLogsProveUpToWhereTwoNodesHoldTheSame(t *testing.T) {
@@ -14,13 +15,13 @@ func TestLogsProveUpToWhereTwoNodesHoldTheSame(t *testing.T) {
 		name  string
 		a, b  *Log
 		seqno int64
-		want  Proof
+		want  history.Proof
 	}{
-		{"members of one view", logs[0], logs[1], fork + 1, Shared},
-		{"before they parted", logs[2], logs[0], fork - 1, Shared},
-		{"after they parted", logs[2], logs[0], fork + 1, Parted},
-		{"before the logs begin", logs[2], logs[0], 1, Unproven},
-		{"no log", nil, logs[0], fork, Unproven},
+		{"members of one view", logs[0], logs[1], fork + 1, history.Shared},
+		{"before they parted", logs[2], logs[0], fork - 1, history.Shared},
+		{"after they parted", logs[2], logs[0], fork + 1, history.Parted},
+		{"before the logs begin", logs[2], logs[0], 0, history.Unproven},
+		{"no log", nil, logs[0], fork, history.Unproven},
 	} {
 		if got := c.a.Shares(c.b, c.seqno); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
@@ -35,10 +36,8 @@ func TestALogThatStartsAfterARejoinIsInconclusive(t *testing.T) {
 	if since, doubtful := EqualSince(told, nodes, logs[0].From.Add(time.Hour)); since.IsZero() || doubtful != nil {
 		t.Errorf("since %v, doubtful %v", since, doubtful)
 	}
-	rotated := *logs[0]
-	last := rotated.segments[len(rotated.segments)-1]
-	rotated.segments = []segment{last}
-	told["a"] = &rotated
+	events := eventsOf(t, "rebuilt-by-sst")[0]
+	told["a"] = LogOf(append(events[:1:1], events[logs[0].LastView().Index:]...))
 	if _, doubtful := EqualSince(told, nodes, logs[0].From.Add(time.Hour)); len(doubtful) != 1 || doubtful[0].ID != "a" {
 		t.Errorf("doubtful %v", doubtful)
 	}

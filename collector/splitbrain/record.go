@@ -178,7 +178,7 @@ func keptHistory(s *model.Snapshot, losers []string, logs map[string]*Log) strin
 	for _, n := range s.Nodes {
 		history := historyOf(n)
 		if l := logs[n.ID]; l != nil && !n.Up() {
-			history = cmp.Or(l.history, history)
+			history = cmp.Or(l.Position().UUID, history)
 		}
 		if history != "" && !slices.Contains(losers, n.ID) {
 			return history

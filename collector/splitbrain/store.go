@@ -182,7 +182,10 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 			logs = append(logs, nodeLog{n, l})
 		}
 	}
-	logs = withDonorSegments(logs)
+	logs = together(logs)
+	for _, t := range logs {
+		b.logs[t.node.ID] = t.log
+	}
 	b.note(func(r *record) bool { return r.applyLogs(s, logs) })
 	b.note(func(r *record) bool { return r.adoptNotes(s, logs) })
 	b.note(func(r *record) bool { return r.adoptLosses(s, l.Notes) })

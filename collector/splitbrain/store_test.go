@@ -30,7 +30,8 @@ func snapshotOf(at time.Duration, sides string) *model.Snapshot {
 			n.Sample.Server.UID = "uid-" + n.Name
 			n.Sample.Status = model.Status{
 				ClusterStatus: model.Primary, LocalState: model.N(4), ClusterSize: model.N(int64(len(names))), ConfID: model.N(7), Ready: model.On,
-				ClusterStateUUID: history, IncomingAddrs: strings.Join(members, ","), LastCommitted: model.N(50), Uptime: model.N(9000),
+				ClusterStateUUID: stateID, IncomingAddrs: strings.Join(members, ","), LastCommitted: model.N(50),
+				Uptime: model.N(9000),
 			}
 			if name != n.Name {
 				n.Link = model.LinkDown
@@ -42,7 +43,7 @@ func snapshotOf(at time.Duration, sides string) *model.Snapshot {
 	return s
 }
 
-const history = "11111111-1111-1111-1111-111111111111"
+const stateID = "11111111-1111-1111-1111-111111111111"
 
 // observe passes a snapshot to the store and the diagnosis, as the collector does.
 func observe(b *Store, d *diagnosis.Diagnosis, s *model.Snapshot) {
@@ -391,7 +392,7 @@ func ist(from int) string {
 // db1 and db2 split from db3 together and rejoined by IST, db1 from seqno 21 and db2 from 26. What db2 has before that
 // proves nothing about db1.
 func TestAJoinersOwnRowsAreNotThoseThatAnotherOneReceived(t *testing.T) {
-	group := view(30, true, 0, "3") + view(40, true, 0, "1", "3")
+	group := view(30, true, 0, "3") + view(40, true, 1, "1", "3")
 	texts := []string{
 		view(3, true, 0, "1", "2", "3") + view(9, true, 0, "1", "2") + restart + initialPosition(20) + ist(21) + view(30, true, -1, "3") + view(40, true, 0, "1", "3"),
 		view(3, true, 1, "1", "2", "3") + view(9, true, 1, "1", "2") + restart + initialPosition(25) + ist(26) + view(30, true, -1, "3") + view(40, true, -1, "1", "3"),
@@ -461,8 +462,8 @@ func TestAFormerDonorsLogShowsWhatItSent(t *testing.T) {
 // Writes just before a crash may not be on disk; the next donor sends those seqnos again.
 func TestACrashTakesBackWhatWasNotOnDisk(t *testing.T) {
 	l := ParseLog(view(3, true, 0, "1", "2", "3")+view(9, true, 0, "1", "2")+view(20, true, 0, "1", "2", "3")+restart+initialPosition(7), time.UTC)
-	if len(l.segments) != 1 || l.segments[0].to != 7 {
-		t.Errorf("got %+v", l.segments)
+	if data := l.data(); data.ViewAt(7) == nil || data.ViewAt(8) != nil || data.ViewAt(20) != nil {
+		t.Errorf("it ends in %+v", l.LastView())
 	}
 }
 
@@ -471,10 +472,11 @@ func TestACrashTakesBackWhatWasNotOnDisk(t *testing.T) {
 func TestACopyBeforeAPartingWasFoundIsAPartOfIt(t *testing.T) {
 	all := func(own int) string { return view(3, true, own, "1", "2", "3") }
 	last := func(own int) string { return view(40, true, own, "1", "2", "3") }
+	copied := strings.Replace(sstLines("1", "3", 20), view(20, true, 0, "1", "2", "3"), view(20, true, 0, "1", "3"), 1)
 	texts := []string{
-		all(0) + sstLines("1", "3", 20) + restart + initialPosition(20) + ist(21) + last(0),
+		all(0) + copied + restart + initialPosition(20) + ist(21) + last(0),
 		all(1) + view(9, true, 1, "1", "2") + last(1),
-		all(2) + view(9, true, 0, "3") + view(20, true, 2, "1", "2", "3") + restart + initialPosition(30) + ist(31) + last(2),
+		all(2) + view(9, true, 0, "3") + view(20, true, 1, "1", "3") + restart + initialPosition(30) + ist(31) + last(2),
 	}
 	b, s := New(""), snapshotOf(3*time.Hour, "db1+db2+db3")
 	first := ""

@@ -27,15 +27,6 @@ const (
 	voteSkew = time.Minute
 )
 
-func (l *Log) trackVotes(e *entry) {
-	switch e.kind {
-	case kindOutvoted:
-		l.outvotedAt = e.at
-	case kindFailedWrite:
-		l.failedWrites = append(l.failedWrites, failedWrite{e.at, e.tables})
-	}
-}
-
 // With adds the votes of some logs. The error is in the log of whoever failed, which may be the majority.
 func (v Vote) With(logs map[string]*Log, now time.Time) Vote {
 	var votes []time.Time

@@ -6,22 +6,23 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // PositionOf returns the position that a node reports. One that has left the group or was evicted reports a zero
 // cluster state UUID, so its local one is used.
-func PositionOf(n *model.Node) Position {
+func PositionOf(n *model.Node) history.Position {
 	s := n.Status()
-	p := Position{s.ClusterStateUUID, s.LastCommitted.Or(-1)}
-	if strings.Trim(p.History, "0-") == "" {
-		p.History = s.LocalStateUUID
+	p := history.Position{UUID: s.ClusterStateUUID, Seqno: s.LastCommitted.Or(-1)}
+	if !history.IsSet(p.UUID) {
+		p.UUID = s.LocalStateUUID
 	}
 	return p
 }
 
 // Why explains why a node's data differs from the group's, whatever its seqno, or returns "" if nothing suggests so.
 // Such a node must rejoin by SST: an IST would keep its rows.
-func Why(s *model.Snapshot, id string, at Position) string {
+func Why(s *model.Snapshot, id string, at history.Position) string {
 	n := s.Node(id)
 	if n == nil {
 		return ""
@@ -65,7 +66,7 @@ func disjointMembers(s *model.Snapshot, n *model.Node) []string {
 }
 
 // PositionMismatch explains why a position cannot be part of the group's history, or returns "" if it can.
-func PositionMismatch(s *model.Snapshot, id string, at Position) string {
+func PositionMismatch(s *model.Snapshot, id string, at history.Position) string {
 	group := s.SolePrimary()
 	if group == nil || slices.Contains(group.Nodes, id) {
 		return ""
@@ -81,8 +82,8 @@ func PositionMismatch(s *model.Snapshot, id string, at Position) string {
 	}
 	home, top := head.Status().ClusterStateUUID, head.Status().LastCommitted
 	switch {
-	case strings.Trim(at.History, "0-") != "" && home != "" && at.History != home:
-		return fmt.Sprintf("its history is %s, but that of %s is %s", at.History, head.Name, home)
+	case history.IsSet(at.UUID) && home != "" && at.UUID != home:
+		return fmt.Sprintf("its history is %s, but that of %s is %s", at.UUID, head.Name, home)
 	case at.Seqno >= 0 && top.Known && at.Seqno > top.V:
 		return fmt.Sprintf("it is at seqno %d, ahead of the group at %d: it has writes that the group lacks", at.Seqno, top.V)
 	}

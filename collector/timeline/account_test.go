@@ -259,7 +259,7 @@ func TestHostileTextStaysText(t *testing.T) {
 func TestPrivacyHidesValuesEverywhere(t *testing.T) {
 	l := logOf("db1").start(9).say("ERROR", "Slave SQL: Duplicate entry 'alice' for key 'PRIMARY'")
 	l.WriteString("ERROR of alice, in the second line of a statement\n")
-	l.say("ERROR", "WSREP: Inconsistent by consensus on %s:42", history).say("ERROR", "Aborting")
+	l.say("ERROR", "WSREP: Inconsistent by consensus on %s:42", stateID).say("ERROR", "Aborting")
 	for hidden, o := range map[bool]Options{false: {All: true}, true: {All: true, Redact: privacy.NewRedactor().LogLine}} {
 		data, err := json.Marshal(read(t, o, l.source()))
 		if err != nil || strings.Contains(string(data), "alice") == hidden {

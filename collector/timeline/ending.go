@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const compareFirst = "bootstrap the one where --wsrep-recover finds the highest position. galeratop recover does that."
@@ -20,9 +21,9 @@ func (l *lineage) ending(partings []Conclusion) []Conclusion {
 	c := Conclusion{Topic: TopicEnd, Level: model.LevelNotice}
 	last := l.lastGroup()
 	var serving []string
-	for _, n := range l.nodes {
-		if l.serves(n) {
-			serving = append(serving, n.name)
+	for _, n := range l.Nodes {
+		if n.Serves() {
+			serving = append(serving, n.Label)
 		}
 	}
 	switch {
@@ -58,46 +59,38 @@ func (l *lineage) lasts(c Conclusion) bool {
 	if c.Level < model.LevelCritical && c.Topic != TopicNewHistory {
 		return false
 	}
-	return !slices.ContainsFunc(l.groups, func(g *group) bool {
-		return g.began().After(c.At) && len(g.nodes()) > 1 && len(g.nodes()) == len(l.last)
+	seen := 0
+	for _, n := range l.Nodes {
+		seen += min(len(n.Stays), 1)
+	}
+	return !slices.ContainsFunc(l.Views, func(g *history.View) bool {
+		return g.Began().After(c.At) && len(nodesIn(g)) > 1 && len(nodesIn(g)) == seen
 	})
 }
 
 // lastGroup returns the furthest group of the history that was last in use. Seqnos decide, since clocks may differ.
-func (l *lineage) lastGroup() (last *group) {
-	var latest *stay
-	for _, n := range l.nodes {
-		if s := l.last[n]; s != nil && (latest == nil || s.until.After(latest.until)) {
+func (l *lineage) lastGroup() (last *history.View) {
+	var latest *history.Stay
+	for _, n := range l.Nodes {
+		if s := n.Last(); s != nil && (latest == nil || s.Until.After(latest.Until)) {
 			latest = s
 		}
 	}
-	for _, g := range l.groups {
-		if latest != nil && g.History == latest.History && len(g.stays) > 0 {
+	for _, g := range l.Views {
+		if latest != nil && g.UUID == latest.UUID && len(g.Stays) > 0 {
 			last = g
 		}
 	}
-	for seen := map[*group]bool{}; last != nil && last.next != nil && !seen[last]; last = last.next {
-		seen[last] = true
+	for last != nil && last.Next != nil {
+		last = last.Next
 	}
 	return last
 }
 
-// serves reports whether a node's log ends while it is in a Primary Component, and no other log shows it leave.
-func (l *lineage) serves(n *node) bool {
-	s := l.last[n]
-	if s == nil || s.ended {
-		return false
-	}
-	return !slices.ContainsFunc(n.events[s.index:], func(e *event) bool {
-		return e.Kind == errorlog.Viewed && !e.View.Primary || e.Kind == errorlog.Summary && e.Run.End != errorlog.Unended ||
-			e.Kind == errorlog.Started
-	})
-}
-
-func (l *lineage) tellLast(c *Conclusion, last *group, parted bool) {
-	s := slices.MaxFunc(last.stays, func(a, b *stay) int { return a.until.Compare(b.until) })
-	c.Level, c.Nodes, c.At = model.LevelWarning, last.nodes(), l.local(s.until)
-	c.Text = fmt.Sprintf("The last Primary view (%s) ended at %s.", last.title(), l.stamp(s.until))
+func (l *lineage) tellLast(c *Conclusion, last *history.View, parted bool) {
+	s := slices.MaxFunc(last.Stays, func(a, b *history.Stay) int { return a.Until.Compare(b.Until) })
+	c.Level, c.Nodes, c.At = model.LevelWarning, nodesIn(last), l.local(s.Until)
+	c.Text = fmt.Sprintf("The last Primary view (%s) ended at %s.", title(last), l.stamp(s.Until))
 	doubt := l.doubtAbout(s)
 	switch {
 	case parted:
@@ -112,9 +105,9 @@ func (l *lineage) tellLast(c *Conclusion, last *group, parted bool) {
 		c.Text += " But " + doubt + "."
 		c.Advice = "If all nodes are down, " + compareFirst
 	default:
-		c.Topic, c.Seqno = TopicLeftLast, &last.end
-		c.Text = fmt.Sprintf("%s left last, at %s, at seqno %d or later.", s.node.name, l.stamp(s.until), last.end)
-		c.Advice = "If all nodes are down and none has been Primary since these logs end, bootstrap " + s.node.name + "."
+		c.Topic, c.Seqno = TopicLeftLast, &last.End
+		c.Text = fmt.Sprintf("%s left last, at %s, at seqno %d or later.", s.Node.Label, l.stamp(s.Until), last.End)
+		c.Advice = "If all nodes are down and none has been Primary since these logs end, bootstrap " + s.Node.Label + "."
 		if absent := l.absent(); absent != "" {
 			c.Advice += " Make sure of that for " + absent + ", whose log is not here."
 		}
@@ -122,16 +115,16 @@ func (l *lineage) tellLast(c *Conclusion, last *group, parted bool) {
 }
 
 // doubtAbout says what speaks against bootstrapping the node that was last, or returns "".
-func (l *lineage) doubtAbout(s *stay) string {
+func (l *lineage) doubtAbout(s *history.Stay) string {
 	for _, n := range l.nodes {
 		for i, e := range n.events {
-			since := n == s.node && i > s.index
+			since := n == l.nodeOf(s) && i > s.Began
 			switch {
-			case n != s.node && e.givesOwnPositionIn(s) && e.Position.Seqno > s.end:
+			case n != l.nodeOf(s) && e.givesOwnPositionIn(s) && e.Position.Seqno > s.View.End:
 				return fmt.Sprintf("%s has been at seqno %d, which is higher", n.name, e.Position.Seqno)
 			case since && (e.Kind == errorlog.Outvoted || e.Kind == errorlog.Behind || e.Kind == errorlog.ReceivedSST):
 				return n.name + " has since left as inconsistent, or found a group that was ahead of it"
-			case e.Kind == errorlog.Shifted && e.State == "PRIMARY" && e.Position.Seqno > s.end:
+			case e.Kind == errorlog.Shifted && e.State == "PRIMARY" && e.Position.Seqno > s.View.End:
 				return fmt.Sprintf("%s has seen a group at seqno %d, which is higher", n.name, e.Position.Seqno)
 			}
 		}
@@ -140,9 +133,9 @@ func (l *lineage) doubtAbout(s *stay) string {
 }
 
 // givesOwnPositionIn reports whether the event tells where the node's data is in the history of a stay.
-func (e *event) givesOwnPositionIn(s *stay) bool {
+func (e *event) givesOwnPositionIn(s *history.Stay) bool {
 	own := e.Kind == errorlog.Recovered || e.Kind == errorlog.Positioned
-	return own && e.Position.Known() && e.Position.History == s.History
+	return own && e.Position.Known() && e.Position.UUID == s.UUID
 }
 
 // clocks compares the times at which two nodes logged the same views.
@@ -173,13 +166,13 @@ func (l *lineage) clocks() (out []Conclusion) {
 
 // skew is the least difference, since a busy node logs a view late. A joiner does so after its transfer, and is left out.
 func (l *lineage) skew(a, b *node) (skew time.Duration, known bool) {
-	for _, g := range l.groups {
-		for _, x := range g.stays {
-			for _, y := range g.stays {
-				if x.node != a || y.node != b || !x.carried || !y.carried {
+	for _, g := range l.Views {
+		for _, x := range g.Stays {
+			for _, y := range g.Stays {
+				if l.nodeOf(x) != a || l.nodeOf(y) != b || !x.Carried || !y.Carried {
 					continue
 				}
-				if d := x.entry.At.Sub(y.entry.At); !known || d.Abs() < skew.Abs() {
+				if d := x.At.Sub(y.At); !known || d.Abs() < skew.Abs() {
 					skew, known = d, true
 				}
 			}

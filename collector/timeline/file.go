@@ -39,6 +39,7 @@ type file struct {
 	source      *Source
 	name        string
 	container   string // if the source names the one that each line is from
+	stem        string // of its path
 	node        string // as given, or else as the log says
 	events      []*event
 	first, last time.Time
@@ -152,6 +153,7 @@ func (r *reading) rename(f *file, name string) *file {
 func (r *reading) begin(s *Source, container string) *file {
 	f := &file{source: s, name: model.Printable(s.Name, 300), node: model.Printable(s.Node, 64), flood: map[string]*event{}}
 	f.container = container
+	f.stem = stem(f.path())
 	r.files = append(r.files, f)
 	return f
 }

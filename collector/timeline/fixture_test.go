@@ -17,11 +17,11 @@ type log struct {
 	name    string
 	now     time.Time
 	old     bool
-	history string
+	stateID string
 	views   int
 }
 
-func logOf(name string) *log { return &log{name: name, now: noon, history: history} }
+func logOf(name string) *log { return &log{name: name, now: noon, stateID: stateID} }
 
 func (l *log) at(second int) *log {
 	l.now = noon.Add(time.Duration(second) * time.Second)
@@ -38,7 +38,7 @@ func (l *log) say(level, format string, args ...any) *log {
 func (l *log) start(seqno int) *log {
 	l.say("Note", "Starting MariaDB 10.11.9-MariaDB source revision abc as process 7")
 	l.say("Note", "WSREP: wsrep_load(): loading provider library '/usr/lib/galera/libgalera_smm.so'")
-	return l.say("Note", "WSREP: Setting GCS initial position to %s:%d", l.history, seqno)
+	return l.say("Note", "WSREP: Setting GCS initial position to %s:%d", l.stateID, seqno)
 }
 
 func (l *log) synced() *log {
@@ -54,10 +54,11 @@ func (l *log) block(status string, seqno int, members ...string) *log {
 			number, word = -1, "non-Primary"
 		}
 		return l.say("Note", "WSREP: New cluster view: global state: %s:%d, view# %d: %s, number of nodes: %d, my index: %d, protocol version 3",
-			l.history, seqno, number, word, len(members), own)
+			l.stateID, seqno, number, word, len(members), own)
 	}
 	l.say("Note", "WSREP: ================================================")
-	l.printf("View:\n  id: %s:%d\n  status: %s\n  own_index: %d\n  members(%d):\n", l.history, seqno, status, own, len(members))
+	l.printf("View:\n  id: %s:%d\n  status: %s\n  own_index: %d\n  members(%d):\n", l.stateID, seqno, status, own,
+		len(members))
 	for i, name := range members {
 		l.printf("\t%d: %08x-0000-11ee-8000-000000000000, %s\n", i, name[len(name)-1], name)
 	}
@@ -84,7 +85,7 @@ func (l *log) request(joiner, donor string) *log {
 
 func (l *log) behind(seqno int) *log {
 	l.say("Note", "WSREP: State transfer required: ")
-	l.printf("\tLocal state: %s:%d\n", l.history, seqno)
+	l.printf("\tLocal state: %s:%d\n", l.stateID, seqno)
 	return l
 }
 

@@ -64,7 +64,7 @@ func TestASplitAfterAPartitionEndsWhenItsSideStops(t *testing.T) {
 	db1.at(20).view(31, "db1", "db2").at(120).view(90, "db1", "db2", "db3")
 	db2.at(20).view(31, "db1", "db2").at(120).view(90, "db1", "db2", "db3")
 	db3.at(20).cutOff(30).at(60).view(31, "db3").at(100).stop(71).at(120).start(-1).behind(-1)
-	db3.say("Note", "WSREP: SST received: %s:90", history).view(90, "db1", "db2", "db3").synced()
+	db3.say("Note", "WSREP: SST received: %s:90", stateID).view(90, "db1", "db2", "db3").synced()
 	got := interruption(t, readLogs(t, db1, db2, db3), FaultSplit)
 	if !got.Ended.Equal(second(100)) || got.Lost == nil || got.Lost.WriteSets != 40 {
 		t.Errorf("want an end at 100s and 40 lost write-sets, got %+v and %+v", got, got.Lost)
@@ -73,7 +73,7 @@ func TestASplitAfterAPartitionEndsWhenItsSideStops(t *testing.T) {
 
 func TestANewHistoryAfterAPowerCutIsNoSplitBrain(t *testing.T) {
 	db1, db2, db3 := trio(false)
-	db1.history = "bbbbbbbb" + history[8:]
+	db1.stateID = "bbbbbbbb" + stateID[8:]
 	db1.at(600).start(0).view(1, "db1").synced()
 	a := readLogs(t, db1, db2.at(620).start(10), db3.at(630).start(10))
 	if got := interruption(t, a, FaultFounded); !slices.Equal(got.Nodes, []string{"db1"}) {

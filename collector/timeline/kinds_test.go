@@ -100,7 +100,7 @@ const (
 	notRemoved  = "rm: cannot remove '/tmp/crm/pipe': Permission denied"
 	scriptEnded = "[ERROR] WSREP: Process completed with error: wsrep_sst_rsync --role 'joiner': 1 (Operation not permitted)"
 	sstComplete = "[Note] WSREP: SST complete, seqno: 70"
-	sstReceived = "[Note] WSREP: SST received: " + history
+	sstReceived = "[Note] WSREP: SST received: " + stateID
 )
 
 func TestWhatAnSSTHasSurvivedIsNoFailure(t *testing.T) {

@@ -56,7 +56,7 @@ func TestASplitThatStillLastsIsCritical(t *testing.T) {
 
 func TestAPartingIsStillToldAfterAnSST(t *testing.T) {
 	db1, db2, db3 := split(false, 30)
-	db3.at(700).start(-1).behind(-1).say("Note", "WSREP: SST received: %s:52", history).synced()
+	db3.at(700).start(-1).behind(-1).say("Note", "WSREP: SST received: %s:52", stateID).synced()
 	parting(t, readLogs(t, db1, db2, db3), TopicParted)
 }
 
@@ -96,7 +96,7 @@ func TestAMissingStretchOfALogIsNoParting(t *testing.T) {
 
 func TestANewStateUUIDIsTold(t *testing.T) {
 	db1 := logOf("db1").start(9).view(10, "db1").synced().at(60).stop(40)
-	db1.history = "bbbbbbbb-0000-11ee-8000-000000000002"
+	db1.stateID = "bbbbbbbb-0000-11ee-8000-000000000002"
 	a := readLogs(t, db1.at(99).start(-1).view(1, "db1").synced().stop(1))
 	parting(t, a, TopicNewHistory)
 	only(t, a, TopicEnd, TopicLeftLast)
@@ -179,9 +179,9 @@ func TestAClockThatIsOffIsNoticed(t *testing.T) {
 func TestTheLoserOfAVoteIsNamedOnce(t *testing.T) {
 	db1, db2, db3 := trio(false)
 	for _, l := range []*log{db1, db2, db3} {
-		l.at(60).say("Note", "WSREP: Member 0(db1) initiates vote on %s:42,ab12: Duplicate entry", history)
+		l.at(60).say("Note", "WSREP: Member 0(db1) initiates vote on %s:42,ab12: Duplicate entry", stateID)
 	}
-	db1.say("ERROR", "WSREP: Inconsistency detected: Inconsistent by consensus on %s:42", history)
+	db1.say("ERROR", "WSREP: Inconsistency detected: Inconsistent by consensus on %s:42", stateID)
 	c := only(t, readLogs(t, db1, db2, db3), TopicVote)
 	if c.Nodes[0] != "db1" || *c.Seqno != 42 || c.Cause != model.CauseOutvoted {
 		t.Errorf("%+v", c)
@@ -193,7 +193,7 @@ func TestAJoinerIsInTheViewThatCameWithItsSST(t *testing.T) {
 	db2 := logOf("db2").at(10).start(-1).behind(-1).say("Note", "WSREP: Recovered view from SST:")
 	_, view, _ := strings.Cut(logOf("db2").view(20, "db1", "db2").String(), "View:\n")
 	db2.WriteString(view)
-	db2.say("Note", "WSREP: SST received: %s:20", history).synced()
+	db2.say("Note", "WSREP: SST received: %s:20", stateID).synced()
 	parting(t, readLogs(t, db1, db2), TopicNoParting)
 	db2.at(60).view(31, "db2").at(90).stop(47)
 	if c := only(t, readLogs(t, db1, db2), TopicLeftLast, TopicEnd); *c.Seqno != 47 {

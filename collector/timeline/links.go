@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 const (
@@ -99,7 +100,7 @@ func (s *study) breaksOf(n *node) (all []linkBreak) {
 func (s *study) peerName(l *errorlog.BrokenLink) string {
 	for _, n := range s.nodes {
 		for _, e := range n.events {
-			for _, m := range cmp.Or(e.View, &errorlog.View{}).Members {
+			for _, m := range cmp.Or(e.View, &history.Membership{}).Members {
 				named := m.Name != "" && m.Name != "unspecified"
 				if named && l.Peer.UUID != "" && strings.HasPrefix(m.UUID, l.Peer.UUID) {
 					return m.Name

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // node is the log of a node, put together from its files.
@@ -112,10 +113,13 @@ func sharedNames(files []*file) map[string]bool {
 func ownerOf(f *file, nodes []*node) *node {
 	possible := func(n *node) bool { return !slices.ContainsFunc(n.files, f.contradicts) }
 	rotated := func(n *node) bool {
-		return possible(n) && slices.ContainsFunc(n.files, func(o *file) bool { return stem(o.path()) == stem(f.path()) })
+		return slices.ContainsFunc(n.files, func(o *file) bool { return o.stem == f.stem }) && possible(n)
 	}
-	inPath := func(n *node) bool { return possible(n) && n.logged != "" && hasWord(f.path(), n.logged) }
-	return cmp.Or(sole(nodes, rotated), sole(nodes, inPath))
+	inPath := func(n *node) bool { return n.logged != "" && hasWord(f.path(), n.logged) && possible(n) }
+	if n := sole(nodes, rotated); n != nil {
+		return n
+	}
+	return sole(nodes, inPath)
 }
 
 // contradicts reports whether two files cannot be of one server: they cover the same time with mostly different lines.
@@ -197,7 +201,7 @@ func hasWord(text, word string) bool {
 // nameByFiles names the nodes that have no name of their own after their files, with as much of the path as it takes.
 func nameByFiles(nodes []*node) {
 	ending := func(n *node, parts int) string {
-		path := strings.Split(filepath.ToSlash(stem(n.files[0].path())), "/")
+		path := strings.Split(filepath.ToSlash(n.files[0].stem), "/")
 		return strings.Join(path[max(len(path)-parts, 0):], "/")
 	}
 	for i, n := range nodes {
@@ -228,7 +232,7 @@ type lineKey struct {
 	at   int64
 	kind errorlog.Kind
 	text string
-	pos  errorlog.Position
+	pos  history.Position
 }
 
 func (e *event) key() lineKey { return lineKey{e.At.UnixMicro(), e.Kind, e.Text, e.Position} }
@@ -276,17 +280,18 @@ func closeRunsLast(events []*event) {
 }
 
 // interleave merges lists by time, and keeps the order of each even where its clock went back.
-func interleave[T any](lists [][]T, at func(T) time.Time) (out []T) {
-	for {
-		next := -1
-		for i, list := range lists {
-			if len(list) > 0 && (next < 0 || at(list[0]).Before(at(lists[next][0]))) {
-				next = i
-			}
-		}
-		if next < 0 {
-			return out
-		}
-		out, lists[next] = append(out, lists[next][0]), lists[next][1:]
+func interleave[T any](lists [][]T, at func(T) time.Time) []T {
+	if len(lists) <= 1 {
+		return slices.Concat(lists...)
 	}
+	a, b := interleave(lists[:len(lists)/2], at), interleave(lists[len(lists)/2:], at)
+	out := make([]T, 0, len(a)+len(b))
+	for len(a) > 0 && len(b) > 0 {
+		if at(b[0]).Before(at(a[0])) {
+			out, b = append(out, b[0]), b[1:]
+		} else {
+			out, a = append(out, a[0]), a[1:]
+		}
+	}
+	return append(append(out, a...), b...)
 }

@@ -9,17 +9,12 @@ import (
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
-
-// fork is two groups that ordered the same seqno, or were Primary at the same time.
-type fork struct {
-	a, b  *group // b began at the same seqno or at a later one
-	seqno int64
-}
 
 // partings tells whether and when histories parted.
 func (l *lineage) partings() (out []Conclusion) {
-	forks, doubts := l.forks()
+	forks, doubts := l.Forks()
 	for _, f := range forks {
 		out = append(out, l.tellFork(f))
 	}
@@ -31,135 +26,54 @@ func (l *lineage) partings() (out []Conclusion) {
 	return []Conclusion{l.noParting(doubts)}
 }
 
-// forks returns the first of each series of clashes, and the clashes that a gap in a log may explain.
-func (l *lineage) forks() (forks, doubts []fork) {
-	told := map[*group]int{} // the groups that follow from a fork, by its number
-	var open []*group
-	for _, b := range l.groups {
-		open = slices.DeleteFunc(open, func(a *group) bool { return a.History != b.History || a.end < b.Seqno })
-		open = open[max(len(open)-maxOpen, 0):]
-		for _, a := range open {
-			f := fork{a, b, max(a.first(), b.first())}
-			switch {
-			case told[a] != 0 && told[a] == told[b], !f.clashes():
-			case a.Seqno == b.Seqno, b.founded:
-				forks = append(forks, f)
-				for _, g := range []*group{a, b} {
-					for ; g != nil && told[g] != len(forks); g = g.next {
-						told[g] = len(forks)
-					}
-				}
-			case !shareAMember(a, b):
-				doubts = append(doubts, f)
-			}
-		}
-		open = append(open, b)
-	}
-	return forks, doubts
+var writeWords = [...]string{
+	history.WroteNothing: "wrote nothing", history.MayHaveWritten: "may have written", history.Wrote: "wrote",
 }
 
-// maxOpen bounds the comparisons: an idle cluster of Galera 3 has any number of views at one seqno.
-const maxOpen = 100
-
-func (f fork) clashes() bool {
-	if !f.a.galera3() && !f.b.galera3() {
-		return true // b's own seqno is among those of a
+func (l *lineage) tellFork(f history.Fork) Conclusion {
+	if f.A.Began().After(f.B.Began()) {
+		f.A, f.B = f.B, f.A
 	}
-	bothWrote := f.seqno <= min(f.a.end, f.b.end)
-	wentBack := f.b.founded && f.a.Seqno < f.b.Seqno && f.b.Seqno < f.a.end
-	return bothWrote || wentBack || concurrent(f.a, f.b)
-}
-
-// concurrent reports whether, by the clocks, two nodes served at the same time in groups that neither had in common.
-func concurrent(a, b *group) bool {
-	const longer = 10 * time.Second // than it takes a node to notice that it is cut off
-	for _, x := range a.stays {
-		for _, y := range b.stays {
-			overlap := min(x.until.Sub(y.entry.At), y.until.Sub(x.entry.At))
-			if x.synced && y.synced && overlap > longer && !a.has(y.node) && !b.has(x.node) && !shareAMember(a, b) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-func shareAMember(a, b *group) bool {
-	return slices.ContainsFunc(a.Members, func(m errorlog.Member) bool { return m.UUID != "" && slices.Contains(b.Members, m) })
-}
-
-// writes is whether a side wrote.
-type writes uint8
-
-const (
-	noWrites writes = iota
-	mayHaveWrites
-	hasWrites
-)
-
-// writesFrom follows a group and its successors, and says whether they ordered a write at a seqno or later.
-func (g *group) writesFrom(seqno int64) writes {
-	seen := map[*group]bool{}
-	for ; !seen[g]; g = g.next {
-		seen[g] = true
-		if g.end > g.Seqno && g.end >= seqno {
-			return hasWrites
-		}
-		if g.next == nil {
-			break
-		}
-	}
-	if slices.ContainsFunc(g.stays, func(s *stay) bool { return s.left }) {
-		return noWrites
-	}
-	return mayHaveWrites
-}
-
-var writeWords = [...]string{noWrites: "wrote nothing", mayHaveWrites: "may have written", hasWrites: "wrote"}
-
-func (l *lineage) tellFork(f fork) Conclusion {
-	if f.a.began().After(f.b.began()) {
-		f.a, f.b = f.b, f.a
-	}
-	first, second := f.a.writesFrom(f.seqno), f.b.writesFrom(f.seqno)
-	c := Conclusion{Topic: TopicTwoGroups, Level: model.LevelCritical, At: l.local(f.b.began()), Seqno: &f.seqno}
+	first, second := f.A.WroteFrom(f.Seqno), f.B.WroteFrom(f.Seqno)
+	c := Conclusion{Topic: TopicTwoGroups, Level: model.LevelCritical, At: l.local(f.B.Began()), Seqno: &f.Seqno}
 	head := "There were two Primary Components"
-	lostWrite := f.a.Seqno < f.b.Seqno && f.a.end >= f.seqno // the second began from an older position
+	lostWrite := f.A.Seqno < f.B.Seqno && f.A.End >= f.Seqno // the second began from an older position
 	switch {
-	case first == hasWrites && second == hasWrites, lostWrite:
+	case first == history.Wrote && second == history.Wrote, lostWrite:
 		c.Topic, head = TopicParted, "Histories parted"
-	case first == noWrites || second == noWrites:
+	case first == history.WroteNothing || second == history.WroteNothing:
 		c.Level = model.LevelWarning
 	}
 	c.Text = fmt.Sprintf("%s at %s, from seqno %d on: one side (%s) %s, the other (%s) %s.",
-		head, l.stamp(c.At), f.seqno, f.earlierSide(), writeWords[first], f.b.title(), writeWords[second])
-	c.laterSide = f.b.nodes()
-	for _, g := range []*group{f.a, f.b} {
-		c.Nodes = append(c.Nodes, g.nodes()...)
-		q := l.quote(g.witness.node, g.witness.entry)
-		q.Text = "Primary" + atSeqno(g.Position) + ": " + members(g.View)
+		head, l.stamp(c.At), f.Seqno, earlierSide(f), writeWords[first], title(f.B), writeWords[second])
+	c.laterSide = nodesIn(f.B)
+	for _, g := range []*history.View{f.A, f.B} {
+		c.Nodes = append(c.Nodes, nodesIn(g)...)
+		witness := l.nodeOf(g.Witness)
+		q := l.quote(witness, witness.events[g.Witness.Index])
+		q.Text = "Primary" + atSeqno(g.Position) + ": " + members(&g.Membership)
 		c.Evidence = append(c.Evidence, q)
 	}
 	slices.SortFunc(c.Nodes, humanize.CompareNatural)
 	c.Nodes = slices.Compact(c.Nodes)
 	yielded, how := l.aftermath(f)
 	c.Text += how
-	c.lost = yielded.overwritten(f)
+	c.lost = l.overwritten(yielded, f)
 	c.Advice = "Unless an SST has since given all nodes the data of one side, they may differ, even if all are Synced: galeratop verify " +
 		"compares the rows. Save the data of each side before a node rejoins."
 	return c
 }
 
 // earlierSide names the members of a that did not go on to b: a node that bootstraps may fork from its own last view.
-func (f fork) earlierSide() string {
-	names := memberNames(f.a.View)
-	if len(names) != f.a.Size {
-		names = f.a.nodes()
+func earlierSide(f history.Fork) string {
+	names := memberNames(&f.A.Membership)
+	if len(names) != f.A.Size {
+		names = nodesIn(f.A)
 	}
-	stayed := except(names, slices.Concat(memberNames(f.b.View), f.b.nodes()))
+	stayed := except(names, slices.Concat(memberNames(&f.B.Membership), nodesIn(f.B)))
 	switch {
 	case len(stayed) == len(names):
-		return f.a.title()
+		return title(f.A)
 	case len(stayed) == 0:
 		return "the cluster until then"
 	}
@@ -167,26 +81,26 @@ func (f fork) earlierSide() string {
 }
 
 // overwritten returns the writes of a side if its last view shows where they ended, and SSTs replaced all its data.
-func (g *group) overwritten(f fork) *Loss {
-	if g.next != nil || g.galera3() || !slices.ContainsFunc(g.stays, func(s *stay) bool { return s.left }) {
+func (l *lineage) overwritten(g *history.View, f history.Fork) *Loss {
+	if g.Next != nil || g.Galera3() || !g.WasLeft() {
 		return nil
 	}
-	for _, s := range g.stays {
-		if e := s.nextTransfer(f.b.began()); e == nil || e.Kind != errorlog.ReceivedSST {
+	for _, s := range g.Stays {
+		if e := l.nextTransfer(s, f.B.Began()); e == nil || e.Kind != errorlog.ReceivedSST {
 			return nil
 		}
 	}
-	return &Loss{Nodes: g.nodes(), WriteSets: g.end - max(g.Seqno, f.seqno-1)}
+	return &Loss{Nodes: nodesIn(g), WriteSets: g.Writes(f.Seqno)}
 }
 
 // aftermath returns the side that gave way, and says how it got back. Its nodes were the first to get data from others.
-func (l *lineage) aftermath(f fork) (*group, string) {
-	since := f.b.began()
+func (l *lineage) aftermath(f history.Fork) (*history.View, string) {
+	since := f.B.Began()
 	var texts [2]string
 	var first [2]time.Time
-	for side, g := range []*group{f.a, f.b} {
-		for _, s := range g.stays {
-			e := s.nextTransfer(since)
+	for side, g := range []*history.View{f.A, f.B} {
+		for _, s := range g.Stays {
+			e := l.nextTransfer(s, since)
 			if e == nil {
 				continue
 			}
@@ -194,7 +108,7 @@ func (l *lineage) aftermath(f fork) (*group, string) {
 			if e.Kind == errorlog.ReceivedIST {
 				form = " %s rejoined by IST at %s, which keeps its own rows."
 			}
-			texts[side] += fmt.Sprintf(form, s.node.name, l.stampAfter(e.At, since))
+			texts[side] += fmt.Sprintf(form, s.Node.Label, l.stampAfter(e.At, since))
 			if first[side].IsZero() || e.At.Before(first[side]) {
 				first[side] = e.At
 			}
@@ -202,20 +116,20 @@ func (l *lineage) aftermath(f fork) (*group, string) {
 	}
 	// A node that forked from its own last view is in both groups, and belongs to the second.
 	if texts[0] == "" || (texts[1] != "" && !first[1].After(first[0])) {
-		return f.b, texts[1]
+		return f.B, texts[1]
 	}
-	return f.a, texts[0]
+	return f.A, texts[0]
 }
 
 // nextTransfer returns the event in which the node next received data, or nil.
-func (s *stay) nextTransfer(since time.Time) *event {
-	var before *errorlog.Position
-	for _, e := range s.node.events[s.index:] {
+func (l *lineage) nextTransfer(s *history.Stay, since time.Time) *event {
+	var before *history.Position
+	for _, e := range l.nodeOf(s).events[s.Began:] {
 		switch {
 		case e.Kind == errorlog.Behind:
 			before = &e.Position
 		case before == nil, e.At.Before(since):
-		case e.Kind == errorlog.ReceivedIST, e.Kind == errorlog.ReceivedSST && replaced(*before, e.Position):
+		case e.Kind == errorlog.ReceivedIST, e.Kind == errorlog.ReceivedSST && history.Replaced(*before, e.Position):
 			return e
 		}
 	}
@@ -244,24 +158,24 @@ func (l *lineage) ownWords(explained bool) (out []Conclusion) {
 
 // newHistories tells of each state UUID but the first.
 func (l *lineage) newHistories() (out []Conclusion) {
-	var firsts []*group
+	var firsts []*history.View
 	reached := map[string]int64{}
-	for _, g := range l.groups {
-		if _, seen := reached[g.History]; !seen {
+	for _, g := range l.Views {
+		if _, seen := reached[g.UUID]; !seen {
 			firsts = append(firsts, g)
 		}
-		reached[g.History] = max(reached[g.History], g.end)
+		reached[g.UUID] = max(reached[g.UUID], g.End)
 	}
-	slices.SortStableFunc(firsts, func(a, b *group) int { return a.began().Compare(b.began()) })
+	slices.SortStableFunc(firsts, func(a, b *history.View) int { return a.Began().Compare(b.Began()) })
 	for i := 1; i < len(firsts); i++ {
-		g, old := firsts[i], firsts[i-1].History
+		g, old := firsts[i], firsts[i-1].UUID
 		how := "was in another history"
-		if g.founded && g.Seqno <= 1 {
+		if g.Founded && g.Seqno <= 1 {
 			how = "began a new history"
 		}
-		c := Conclusion{Topic: TopicNewHistory, Level: model.LevelWarning, Nodes: g.nodes(), At: l.local(g.began())}
+		c := Conclusion{Topic: TopicNewHistory, Level: model.LevelWarning, Nodes: nodesIn(g), At: l.local(g.Began())}
 		c.Text = fmt.Sprintf("%s %s at %s: state UUID %.8s after %.8s, which had reached seqno %d. Seqnos of the two cannot be compared, "+
-			"and whoever joins gets this data by SST.", g.witness.node.name, how, l.stamp(c.At), g.History, old, reached[old])
+			"and whoever joins gets this data by SST.", g.Witness.Node.Label, how, l.stamp(c.At), g.UUID, old, reached[old])
 		c.Advice = "Unless that was intended, or these are logs of two clusters, " +
 			"look for an empty gcomm:// or a bootstrap without grastate.dat."
 		out = append(out, c)
@@ -270,23 +184,23 @@ func (l *lineage) newHistories() (out []Conclusion) {
 }
 
 // noParting says what the absence of a fork is worth.
-func (l *lineage) noParting(doubts []fork) Conclusion {
+func (l *lineage) noParting(doubts []history.Fork) Conclusion {
 	var why []string
 	common := 0
 	var from, to time.Time
-	for _, g := range l.groups {
-		if len(g.nodes()) > 1 {
+	for _, g := range l.Views {
+		if len(nodesIn(g)) > 1 {
 			common++
 		}
 	}
-	for _, n := range l.nodes {
+	for i, n := range l.nodes {
 		if n.first().After(from) {
 			from = n.first()
 		}
 		if to.IsZero() || n.last().Before(to) {
 			to = n.last()
 		}
-		if l.last[n] == nil && len(l.groups) > 0 {
+		if l.Nodes[i].Last() == nil && len(l.Views) > 0 {
 			why = append(why, "the log of "+n.name+" has no Primary view")
 		}
 	}
@@ -300,15 +214,18 @@ func (l *lineage) noParting(doubts []fork) Conclusion {
 			Text: "These logs cannot show whether histories diverged: " + strings.Join(why, "; ") + ".",
 		}
 	}
-	c := Conclusion{Topic: TopicNoParting, Level: model.LevelOK, At: l.local(from), Until: l.local(to), Count: len(l.groups)}
+	c := Conclusion{
+		Topic: TopicNoParting, Level: model.LevelOK, At: l.local(from), Until: l.local(to),
+		Count: len(l.Views),
+	}
 	c.Text = fmt.Sprintf("There was no split brain from %s to %s, the time that all logs cover. "+
 		"Logs do not show writes that bypassed replication.", l.stamp(from), l.stampAfter(to, from))
 	return c
 }
 
-func (l *lineage) blindSpots(common int, doubts []fork) (why []string) {
+func (l *lineage) blindSpots(common int, doubts []history.Fork) (why []string) {
 	switch absent := l.absent(); {
-	case len(l.groups) == 0:
+	case len(l.Views) == 0:
 		return []string{"they have no Primary view"}
 	case absent != "":
 		why = append(why, "there is no log of "+absent)
@@ -319,9 +236,9 @@ func (l *lineage) blindSpots(common int, doubts []fork) (why []string) {
 		f := doubts[0]
 		why = append(why, fmt.Sprintf("%s and %s have seqno %d in different views, "+
 			"so either they did or part of a log is missing",
-			f.a.witness.node.name, f.b.witness.node.name, f.seqno))
+			f.A.Witness.Node.Label, f.B.Witness.Node.Label, f.Seqno))
 	}
-	if slices.ContainsFunc(l.groups, (*group).galera3) {
+	if slices.ContainsFunc(l.Views, (*history.View).Galera3) {
 		why = append(why, "Galera 3 does not always log how far a view went")
 	}
 	return why

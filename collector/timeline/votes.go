@@ -9,21 +9,22 @@ import (
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // votes tells who was voted out, and counts the votes that no log shows a loser of.
 func (s *study) votes() (out []Conclusion) {
-	lost := map[errorlog.Position]bool{}
+	lost := map[history.Position]bool{}
 	var held []*event
 	for _, n := range s.nodes {
 		c := Conclusion{Topic: TopicVote, Level: model.LevelCritical, Nodes: []string{n.name}}
-		var vote errorlog.Position
+		var vote history.Position
 		var failure *event
 		left := false
 		for _, e := range n.events {
 			switch {
 			case e.Kind == errorlog.Started:
-				vote, failure, left = errorlog.Position{}, nil, false
+				vote, failure, left = history.Position{}, nil, false
 			case e.Kind == errorlog.Voted:
 				vote, held = e.Position, append(held, e)
 			case e.Kind == errorlog.Trouble && e.Level == errorlog.Error && (failure == nil || e.At.Sub(failure.At) > sameMoment):
@@ -40,7 +41,7 @@ func (s *study) votes() (out []Conclusion) {
 	return append(out, s.otherVotes(held, lost)...)
 }
 
-func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote errorlog.Position) {
+func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote history.Position) {
 	c.Count++
 	c.At, c.Until, c.Evidence = cmp.Or(c.At, s.local(exit.At)), s.local(exit.At), []Quote{s.quote(n, exit)}
 	if failure != nil && exit.At.Sub(failure.At) < time.Minute {
@@ -54,7 +55,7 @@ func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote error
 	c.setCause(errorlog.CauseByID(model.CauseOutvoted))
 }
 
-func (s *study) otherVotes(held []*event, lost map[errorlog.Position]bool) []Conclusion {
+func (s *study) otherVotes(held []*event, lost map[history.Position]bool) []Conclusion {
 	slices.SortStableFunc(held, func(a, b *event) int { return a.At.Compare(b.At) })
 	c, differ := Conclusion{Topic: TopicVote, Level: model.LevelNotice}, s.differentVotes(held, lost)
 	for _, e := range held {
@@ -83,8 +84,8 @@ func (s *study) otherVotes(held []*event, lost map[errorlog.Position]bool) []Con
 var ballot = regexp.MustCompile(`initiates vote on [0-9a-f:-]+,[0-9a-f]+`)
 
 // differentVotes returns two votes on one write-set that differ, or nil.
-func (s *study) differentVotes(held []*event, decided map[errorlog.Position]bool) []Quote {
-	first := map[errorlog.Position]*event{}
+func (s *study) differentVotes(held []*event, decided map[history.Position]bool) []Quote {
+	first := map[history.Position]*event{}
 	for _, e := range held {
 		if decided[e.Position] || !s.wanted(e.At) || !ballot.MatchString(e.Text) {
 			continue

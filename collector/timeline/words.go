@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Words tell an event. The text has no subject: it follows the name of the node whose log has the event.
@@ -24,8 +25,8 @@ type Teller struct {
 	// Redact, if set, is applied to whatever is quoted from a line.
 	Redact func(string) string
 
-	before   errorlog.Position // where the node was when it asked for a transfer
-	copied   errorlog.Position // where an SST left it
+	before   history.Position // where the node was when it asked for a transfer
+	copied   history.Position // where an SST left it
 	founding bool
 	stopping bool
 }
@@ -60,7 +61,7 @@ func (t *Teller) Tell(e *errorlog.Event) (Words, bool) {
 	case errorlog.Crashed:
 		w = Words{model.LevelCritical, "crashed" + signalIn(e.Text)}
 	case errorlog.Recovered:
-		if e.Position.Known() && t.before == (errorlog.Position{}) { // it also does so after a transfer
+		if e.Position.Known() && t.before == (history.Position{}) { // it also does so after a transfer
 			w.Text = fmt.Sprintf("recovered seqno %d", e.Position.Seqno)
 		}
 	case errorlog.Voted:
@@ -129,7 +130,7 @@ func (t *Teller) transferWords(e *errorlog.Event) Words {
 	case errorlog.TransferFailed:
 		return Words{model.LevelWarning, "transfer " + donor + " -> " + joiner + " failed"}
 	case errorlog.ReceivedSST:
-		if replaced(t.before, e.Position) {
+		if history.Replaced(t.before, e.Position) {
 			t.copied = e.Position
 			return Words{model.LevelNotice, "data replaced by SST" + atSeqno(e.Position)}
 		}
@@ -141,17 +142,14 @@ func (t *Teller) transferWords(e *errorlog.Event) Words {
 	return Words{}
 }
 
-// replaced reports whether an SST script brought data. It also runs before an IST, and then leaves the position alone.
-func replaced(before, after errorlog.Position) bool { return after.Known() && after != before }
-
-func atSeqno(p errorlog.Position) string {
-	if p.Seqno < 0 || p == (errorlog.Position{}) {
+func atSeqno(p history.Position) string {
+	if p.Seqno < 0 || p == (history.Position{}) {
 		return ""
 	}
 	return fmt.Sprintf(" at seqno %d", p.Seqno)
 }
 
-func viewWords(v *errorlog.View, stopping bool) Words {
+func viewWords(v *history.Membership, stopping bool) Words {
 	switch {
 	case v.FromSST, v.Primary && v.Own < 0: // of the past, and of other nodes
 		return Words{}
@@ -166,7 +164,7 @@ func viewWords(v *errorlog.View, stopping bool) Words {
 }
 
 // members lists the members of a view by name, or counts them if the log does not name them all.
-func members(v *errorlog.View) string {
+func members(v *history.Membership) string {
 	names := memberNames(v)
 	if len(names) == 0 || len(names) != v.Size {
 		return humanize.Count(v.Size, "member")
@@ -174,7 +172,7 @@ func members(v *errorlog.View) string {
 	return strings.Join(names, ", ")
 }
 
-func memberNames(v *errorlog.View) []string {
+func memberNames(v *history.Membership) []string {
 	var names []string
 	for _, m := range v.Members {
 		if m.Name != "" && m.Name != "unspecified" {

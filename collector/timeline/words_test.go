@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
+	"github.com/galeratop/galeratop/model/history"
 )
 
-const history = "aaaaaaaa-0000-11ee-8000-000000000001"
+const stateID = "aaaaaaaa-0000-11ee-8000-000000000001"
 
 func TestTheSSTScriptBeforeAnISTIsNotToldAsAnSST(t *testing.T) {
 	var teller Teller
-	at := errorlog.Position{History: history, Seqno: 7}
+	at := history.Position{UUID: stateID, Seqno: 7}
 	teller.Tell(&errorlog.Event{Kind: errorlog.Behind, Position: at})
 	if w, told := teller.Tell(&errorlog.Event{Kind: errorlog.ReceivedSST, Position: at}); told {
 		t.Errorf("an unchanged position is told: %q", w.Text)
@@ -36,9 +37,9 @@ func TestQuotedLinesAreRedacted(t *testing.T) {
 func TestTheSSTThatPXC57LogsBeforeAnISTHasReplacedNothing(t *testing.T) {
 	const note = "2026-03-01T09:00:00.000000Z 0 [Note] WSREP: "
 	for seqno, want := range map[string]bool{"70": false, "90": true} {
-		log := note + "State transfer required: \n\tGroup state: " + history + ":90\n" +
-			"\tLocal state: " + history + ":70\n" +
-			note + "SST complete, seqno: " + seqno + "\n" + note + "SST received: " + history + ":" + seqno + "\n"
+		log := note + "State transfer required: \n\tGroup state: " + stateID + ":90\n" +
+			"\tLocal state: " + stateID + ":70\n" +
+			note + "SST complete, seqno: " + seqno + "\n" + note + "SST received: " + stateID + ":" + seqno + "\n"
 		var teller Teller
 		got := false
 		for _, e := range errorlog.Parse(log, time.UTC) {

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/demo/shell"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // site is a simulated cluster with host access. Its clock only moves in after, and while a command waits.
@@ -97,9 +98,9 @@ func (s *site) operate(node string, op operations.Operation) error {
 	return err
 }
 
-func (s *site) recovered(node string) onhost.Position {
+func (s *site) recovered(node string) history.Position {
 	s.t.Helper()
-	var p onhost.Position
+	var p history.Position
 	var err error
 	s.withClock(func() { p, err = operations.Recover(s.t.Context(), s.way(), node, s.facts(), nil) })
 	if err != nil {
@@ -407,7 +408,7 @@ func TestTheOtherRecoveryScenariosCanBeSolved(t *testing.T) {
 		"needs-sst": func(s *site) {
 			n := s.engine.Node("db3")
 			log := splitbrain.ParseLog(s.run("db3", "tail", "-n", "400", n.Log.Path), time.UTC)
-			if log.RolledBack(splitbrain.Position{History: n.History, Seqno: n.Committed}, true) {
+			if log.RolledBack(history.Position{UUID: n.History, Seqno: n.Committed}, true) {
 				t.Error("a node that was only down looks restored")
 			}
 			s.startNodes("db3")

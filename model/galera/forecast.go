@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Joiner describes a node that is about to start or restart.
@@ -279,14 +280,14 @@ func isLonePrimary(n *model.Node, s *model.Snapshot) bool {
 	return own && others
 }
 
-// historyMismatch explains why the joiner cannot continue in history, or returns "".
-func (j *Joiner) historyMismatch(history string) string {
+// historyMismatch explains why the joiner cannot continue in the history with a UUID, or returns "".
+func (j *Joiner) historyMismatch(uuid string) string {
 	switch {
 	case j.Blank != "":
 		return j.Blank
-	case j.UUID != "" && strings.Trim(j.UUID, "0-") == "":
+	case j.UUID != "" && !history.IsSet(j.UUID):
 		return "its data belongs to no history"
-	case j.UUID != "" && history != "" && j.UUID != history:
+	case j.UUID != "" && uuid != "" && j.UUID != uuid:
 		return "its data belongs to another history"
 	}
 	return ""

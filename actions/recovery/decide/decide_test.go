@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // data is the truth about a member. Each branch has writes that no other has.
@@ -85,7 +86,7 @@ func factsOf(cluster [3]data, left trace) *Facts {
 
 func memberOf(id string, d data) *Member {
 	m := &Member{
-		ID: id, Name: id, State: d.state, Last: Position{Seqno: 20},
+		ID: id, Name: id, State: d.state, Last: history.Position{Seqno: 20},
 		Empty: d.trait == empty, Held: d.trait == held, ChosenAgainst: d.trait == chosenAgainst,
 	}
 	m.Unusable = m.Empty || m.ChosenAgainst
@@ -94,7 +95,7 @@ func memberOf(id string, d data) *Member {
 		m.Last.Seqno = 30
 	}
 	if d.trait == restored {
-		m.Restored, m.Last.Seqno, m.Backup = "it has a backup", 10, Position{Seqno: 10}
+		m.Restored, m.Last.Seqno, m.Backup = "it has a backup", 10, history.Position{Seqno: 10}
 	}
 	return m
 }

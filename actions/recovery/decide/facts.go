@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Facts are all that the decision rests on.
@@ -43,12 +44,6 @@ const (
 	Stopped
 )
 
-// Position is a place in a history.
-type Position struct {
-	UUID  string
-	Seqno int64
-}
-
 // Member is what is known of one node. A text is the evidence for a fact, and "" if the fact does not hold.
 type Member struct {
 	ID, Name string
@@ -66,18 +61,18 @@ type Member struct {
 	Usable    bool // it is stopped at a known position, from which a cluster could go on
 	Nameless  bool // its data has no history, and so was never compared
 
-	History  string   // its state UUID, if that is known while it is in no Primary Component
-	Last     Position // as far as known
-	OnDisk   bool     // Last was read from its stopped data
-	LastView []string // the gcomm UUIDs of its last Primary Component; unlike logs, they are not rotated away
-	LeftLast bool     // it was alone in that
+	History  string           // its state UUID, if that is known while it is in no Primary Component
+	Last     history.Position // as far as known
+	OnDisk   bool             // Last was read from its stopped data
+	LastView []string         // the gcomm UUIDs of its last Primary Component; unlike logs, they are not rotated away
+	LeftLast bool             // it was alone in that
 
-	OwnWrites   string      // it has writes that the only Primary Component lacks
-	Unconfirmed bool        // that component was not sampled since it stopped
-	Restored    string      // somebody has put older data on it
-	Backup      Position    // of that data; the seqno is negative if it is unknown
-	Outvoted    string      // it was voted out without having failed itself
-	Unequal     *model.Flaw // verify has found its rows to differ
+	OwnWrites   string           // it has writes that the only Primary Component lacks
+	Unconfirmed bool             // that component was not sampled since it stopped
+	Restored    string           // somebody has put older data on it
+	Backup      history.Position // of that data; the seqno is negative if it is unknown
+	Outvoted    string           // it was voted out without having failed itself
+	Unequal     *model.Flaw      // verify has found its rows to differ
 	Damaged     bool
 	Unfit       string // its data cannot be used, whatever it is compared with
 	Apart       string // its data differs from that of the only Primary Component

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/collector/splitbrain"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Two nodes have the same lineage if the data of one is an earlier point of the other's. Seqnos do not show that. The
@@ -11,11 +12,11 @@ import (
 
 // goesWith reports whether a node is known to have the lineage of a side.
 func (f *Facts) goesWith(n *Member, side Members) bool {
-	parted := func(o *Member) bool { return Lineage(n, o) == splitbrain.Parted }
+	parted := func(o *Member) bool { return Lineage(n, o) == history.Parted }
 	together := func(o *Member) bool {
 		hasBoth := func(c Members) bool { return slices.Contains(c, n) && slices.Contains(c, o) }
 		inOneCluster := o.State != Unknown && o.State != Stopped && slices.ContainsFunc(f.Primaries, hasBoth)
-		return inOneCluster || Lineage(n, o) == splitbrain.Shared || overlap(n.LastView, o.LastView)
+		return inOneCluster || Lineage(n, o) == history.Shared || overlap(n.LastView, o.LastView)
 	}
 	return !slices.ContainsFunc(side, parted) && slices.ContainsFunc(side, together)
 }
@@ -43,8 +44,8 @@ func overlap(a, b []string) bool {
 
 // mayHaveParted reports whether two nodes that are in no Primary Component may each have writes that the other lacks.
 func (f *Facts) mayHaveParted(a, b *Member) bool {
-	if proof := Lineage(a, b); proof != splitbrain.Unproven {
-		return proof == splitbrain.Parted
+	if proof := Lineage(a, b); proof != history.Unproven {
+		return proof == history.Parted
 	}
 	// A UUID changes with each start, so views without a common one are known to differ only if both fit the cluster.
 	x, y := a.LastView, b.LastView
@@ -59,7 +60,7 @@ func (f *Facts) mayHaveParted(a, b *Member) bool {
 }
 
 // Lineage returns what the error logs say of two nodes, up to the position of the one that is behind.
-func Lineage(a, b *Member) splitbrain.Proof {
+func Lineage(a, b *Member) history.Proof {
 	if a.seqnoOrView() > b.seqnoOrView() {
 		a, b = b, a
 	}

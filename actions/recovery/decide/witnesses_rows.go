@@ -3,10 +3,10 @@ package decide
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // These witnesses speak of rows that were changed outside the order of write-sets.
@@ -17,7 +17,7 @@ func restoredBackup(f *Facts, all Members) *Conflict {
 		Code: CodeRestored, Name: "A backup was restored", Advice: "To undo the later writes, keep the restored node.",
 		Means: "The newest data is not the right one if the backup was restored to undo a mistake.",
 	}
-	var backups lists.Groups[Position, *Member]
+	var backups lists.Groups[history.Position, *Member]
 	var restored, others Members
 	for _, n := range all.in(Stopped, Primary, Joining, NonPrimary) {
 		why := n.Restored
@@ -96,9 +96,9 @@ func uncompared(_ *Facts, contenders Members) *Conflict {
 	}
 	for _, n := range all {
 		c.Sides = append(c.Sides, Members{n})
-		if l := n.Log; l != nil && strings.Trim(l.Started.History, "0-") != "" {
+		if l := n.Log; l != nil && history.IsSet(l.Started.UUID) {
 			c.Proof = append(c.Proof,
-				row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
+				row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.UUID, l.Started.Seqno)))
 		}
 	}
 	return c

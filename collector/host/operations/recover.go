@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // recoverTimeout allows for InnoDB replaying its whole log.
@@ -86,8 +87,8 @@ func recoverArgs(facts host.Facts) [][]string {
 // fails unless the server is proven stopped.
 func Recover(
 	ctx context.Context, w transport.Transport, name string, facts host.Facts, line func(string),
-) (host.Position, error) {
-	none := host.Position{Seqno: -1}
+) (history.Position, error) {
+	none := history.Position{Seqno: -1}
 	stopped, err := provenStopped(ctx, w, name, facts)
 	if err != nil {
 		return none, err

@@ -41,7 +41,9 @@ func (c *Change) takeBackCommands(owner string, present, kept []string) []transp
 }
 
 func stateFileLast(names []string) []string {
-	rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" || name == host.GrastateFile })
+	rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return name == "" || name == host.GrastateFile
+	})
 	if slices.Contains(names, host.GrastateFile) {
 		return append(rest, host.GrastateFile)
 	}

@@ -30,7 +30,8 @@ func (o *Options) past(ctx context.Context, f *preflight.Facts, facts host.Facts
 		f.LogNotRead = "its error log cannot be read: " + err.Error()
 		return
 	}
-	f.Minority = wentOnAsMinority(errorlog.Parse(h.Text, h.Zone))
+	trace, _ := errorlog.Follow(errorlog.Parse(h.Text, h.Zone))
+	f.Minority = trace.Minority
 }
 
 // lostOnRecord asks the state directory, which knows nodes by their addresses.
@@ -54,25 +55,4 @@ func lostOnRecord(ctx context.Context, f *preflight.Facts, me *member.Member) bo
 	}
 	splitbrain.Default().Fill(s)
 	return judge.Of(s).HasDiverged(self.ID)
-}
-
-// wentOnAsMinority reports whether the node became Primary again with at most half of the members that it had lost, and
-// has not had more since. The rest may have gone on by themselves.
-func wentOnAsMinority(events []errorlog.Event) bool {
-	size, lost, outside := 0, 0, false
-	for i := range events {
-		switch e := &events[i]; {
-		case e.Kind == errorlog.Started, e.Kind == errorlog.Viewed && !e.View.Primary:
-			outside = true
-		case e.Kind == errorlog.Viewed && e.View.Own >= 0 && !e.View.FromSST:
-			if outside {
-				lost = max(lost, size)
-			}
-			size, outside = e.View.Size, false
-			if 2*size > lost {
-				lost = 0
-			}
-		}
-	}
-	return lost > 0
 }

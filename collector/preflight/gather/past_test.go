@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestANodeThatWasGivenUpIsNotBootstrappedWhileNobodyAnswers(t *testing.T) {
@@ -41,14 +42,15 @@ func TestTheLogTellsAMinorityFromTheLastToLeave(t *testing.T) {
 	} {
 		var events []errorlog.Event
 		for _, step := range story {
-			e := errorlog.Event{Kind: errorlog.Viewed, View: &errorlog.View{Primary: step != 'n', Size: int(step - '0')}}
+			e := errorlog.Event{Kind: errorlog.Viewed}
+			e.View = &history.Membership{Primary: step != 'n', Size: int(step - '0')}
 			if step == 's' {
 				e = errorlog.Event{Kind: errorlog.Started}
 			}
 			events = append(events, e)
 		}
-		if got := wentOnAsMinority(events); got != want {
-			t.Errorf("%s: %t", story, got)
+		if got, _ := errorlog.Follow(events); got.Minority != want {
+			t.Errorf("%s: %t", story, got.Minority)
 		}
 	}
 	f := Collect(t.Context(), Options{Transport: stoppedMachine().way(), Dial: network(nil), Bootstrapping: true, Guard: true})

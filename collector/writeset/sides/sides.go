@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -69,15 +70,15 @@ func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
 func forkInLogs(sources []*Source) (fork int64, before time.Time) {
 	for i, a := range sources {
 		for _, b := range sources[:i] {
-			var found *splitbrain.Fork
-			if a.Log != nil && b.Log != nil && a.history == b.history {
+			var found *history.Fork
+			if a.history == b.history {
 				found = splitbrain.Compare(a.Log, b.Log)
 			}
 			if found == nil {
 				return 0, time.Time{}
 			}
 			if fork == 0 || found.Seqno < fork {
-				fork, before = found.Seqno, found.At.Add(-time.Minute)
+				fork, before = found.Seqno, found.At().Add(-time.Minute)
 			}
 		}
 	}
@@ -110,7 +111,7 @@ func (s *Side) read(ctx context.Context) {
 	if s.source.Last <= 0 { // no server or grastate.dat says where it ends
 		s.lacks = r.Lacks
 	}
-	if len(r.Has) == 0 && strings.Trim(s.History, "0-") == "" { // a start that has failed leaves such a gcache
+	if len(r.Has) == 0 && !history.IsSet(s.History) { // a start that has failed leaves such a gcache
 		s.History = ""
 	}
 }
@@ -174,7 +175,7 @@ func (s *Side) noteExcess(since writeset.Range, dropped int64) {
 func (s *Side) findGaps(since writeset.Range) {
 	// Binary logs have no views.
 	s.Gaps = slices.DeleteFunc(s.has.Lacking(since), func(gap writeset.Range) bool {
-		return gap.First > 0 && s.source.Log.Views(gap.First, gap.Last) == gap.Last-gap.First+1
+		return gap.First > 0 && s.source.Log.Writes(gap.First, gap.Last) == 0
 	})
 }
 
@@ -201,7 +202,7 @@ func (s *Side) forkFrom(other *Side) int64 {
 
 // foundedOn reports whether a node began its history with data of another. What a joiner had before, it has discarded.
 func foundedOn(log *splitbrain.Log, history string) bool {
-	return log != nil && log.Founded != nil && log.Former.History == history
+	return log != nil && log.Founded != nil && log.Former.UUID == history
 }
 
 // Counterpart returns the member with which to compare the writes of a node. If the cluster has a new history, only

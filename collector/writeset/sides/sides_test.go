@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 func TestASideIsCalledEmptyOnlyIfAllOfItWasRead(t *testing.T) {
@@ -25,13 +26,13 @@ func TestASideIsCalledEmptyOnlyIfAllOfItWasRead(t *testing.T) {
 }
 
 func TestOnlyTheFounderOfAHistoryShowsWhereItBegan(t *testing.T) {
-	log := &splitbrain.Log{Former: splitbrain.Position{History: "old", Seqno: 46}, FormerExact: true}
+	log := &splitbrain.Log{Former: history.Position{UUID: "old", Seqno: 46}, FormerExact: true}
 	lost := &Side{History: "old", source: &Source{}}
 	kept := &Side{History: "new", source: &Source{Log: log}}
 	if fork := lost.forkFrom(kept); fork != 0 {
 		t.Errorf("the data that an SST has replaced passes for kept: fork %d", fork)
 	}
-	log.Founded = &splitbrain.View{}
+	log.Founded = &history.Entry{}
 	if fork := lost.forkFrom(kept); fork != 47 {
 		t.Errorf("fork %d", fork)
 	}
@@ -41,8 +42,8 @@ func TestTheFounderOfANewHistoryIsTheCounterpart(t *testing.T) {
 	donors := []*model.Node{modeltest.Synced("db1"), modeltest.Synced("db2")}
 	for _, founder := range donors {
 		logs := map[string]*splitbrain.Log{founder.ID: {
-			Founded: &splitbrain.View{},
-			Former:  splitbrain.Position{History: "old"},
+			Founded: &history.Entry{},
+			Former:  history.Position{UUID: "old"},
 		}}
 		if got := Counterpart(donors, logs, "old"); got != founder {
 			t.Errorf("%s, and not %s", got.Name, founder.Name)

@@ -46,8 +46,9 @@ var wording = struct {
 	plan:           regexp.MustCompile(`(?i)refused|type shop`),
 	lostItsAddress: regexp.MustCompile(`no longer known|cannot be reached`),
 
-	step:       regexp.MustCompile(`^To do this`),
-	noticed:    regexp.MustCompile(`(?m)no longer answers|just left|is gone|in vain|^(DONE|WRONG|NOT YET|STOPPED):|^Nothing was done`),
+	step: regexp.MustCompile(`^To do this`),
+	noticed: regexp.MustCompile(`(?m)no longer answers|just left|is gone|in vain|` +
+		`^(DONE|WRONG|NOT YET|STOPPED):|^Nothing was done`),
 	takesBack:  regexp.MustCompile(`Put the earlier data of \w+ back`),
 	stepDone:   regexp.MustCompile(`(?m)^DONE: `),
 	replaces:   regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 )
 
-// In these rounds something else breaks while a step of the recovery runs. recover must say so soon, and whoever obeys it
-// must get the cluster back with every confirmed row.
+// In these rounds something else breaks while a step of the recovery runs. recover must say so soon, and whoever obeys
+// it must get the cluster back with every confirmed row.
 
 // secondFault is what breaks.
 type secondFault string

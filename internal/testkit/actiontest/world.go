@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
@@ -188,8 +189,10 @@ func PlanText(p *actions.Plan) string {
 // CrashedReading returns the host reading of a crashed node.
 func CrashedReading() *inventory.Reading {
 	return &inventory.Reading{Node: "db1:3306", State: &host.State{
-		Server:   host.Part[host.Server]{},
-		Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: -1}}},
-		Log:      host.Part[host.Log]{Value: host.Log{Lines: []string{"killed"}}},
+		Server: host.Part[host.Server]{},
+		Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{
+			Position: history.Position{UUID: "6d0a2a1e-e792-11f1-a0f5-824a4f6df442", Seqno: -1},
+		}},
+		Log: host.Part[host.Log]{Value: host.Log{Lines: []string{"killed"}}},
 	}}
 }

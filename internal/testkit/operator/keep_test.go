@@ -11,7 +11,7 @@ import (
 
 // The choice is that of recover --keep db1. The error logs show no difference between db1 and db2.
 func TestAPartnerThatIsGivenUpIsRebuilt(t *testing.T) {
-	afterHistory(t, history{{alone, "db3"}}, func(a *staged) {
+	afterHistory(t, story{{alone, "db3"}}, func(a *staged) {
 		ctx, cancel := context.WithTimeout(a.t.Context(), 20*time.Minute)
 		defer cancel()
 		s := sit(ctx, a.t, a)

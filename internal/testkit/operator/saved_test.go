@@ -22,7 +22,7 @@ func TestSavedWritesAreNotMissedAfterAFailedStart(t *testing.T) {
 		"unless the save was in vain": {copies: true, leaves: true, missing: gcaches, wantUnsaved: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			afterHistory(t, history{{alone, "db3"}}, func(a *staged) {
+			afterHistory(t, story{{alone, "db3"}}, func(a *staged) {
 				ctx, cancel := context.WithTimeout(a.t.Context(), 20*time.Minute)
 				defer cancel()
 				a.breakLibrary("db3")

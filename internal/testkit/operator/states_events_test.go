@@ -39,9 +39,9 @@ const (
 
 func (e event) String() string { return strings.TrimSpace(string(e.kind) + " " + e.node) }
 
-type history []event
+type story []event
 
-func (h history) String() string {
+func (h story) String() string {
 	words := make([]string, len(h))
 	for i, e := range h {
 		words[i] = e.String()
@@ -49,7 +49,7 @@ func (h history) String() string {
 	return strings.Join(words, ", ")
 }
 
-func parseHistory(text string) (h history) {
+func parseHistory(text string) (h story) {
 	for words := range strings.SplitSeq(text, ", ") {
 		kind, node, _ := strings.Cut(words, " ")
 		h = append(h, event{eventKind(kind), node})
@@ -57,11 +57,11 @@ func parseHistory(text string) (h history) {
 	return h
 }
 
-func (h history) has(kind eventKind) bool {
+func (h story) has(kind eventKind) bool {
 	return slices.ContainsFunc(h, func(e event) bool { return e.kind == kind })
 }
 
-func (h history) hasChoice() bool { return h.has(hold) || h.has(choose) }
+func (h story) hasChoice() bool { return h.has(hold) || h.has(choose) }
 
 // machines are three hosts, simulated or real.
 type machines interface {
@@ -85,7 +85,7 @@ const (
 )
 
 // stageHistory plays a history on a healthy cluster.
-func stageHistory(m machines, h history) {
+func stageHistory(m machines, h story) {
 	for _, node := range threeNodes {
 		if slices.Contains(h, event{restore, node}) {
 			m.backUp(node)

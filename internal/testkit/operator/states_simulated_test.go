@@ -34,7 +34,7 @@ type staged struct {
 }
 
 // afterHistory stages a history, and hands the cluster to a function.
-func afterHistory(t *testing.T, h history, use func(*staged)) {
+func afterHistory(t *testing.T, h story, use func(*staged)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &staged{simulated: simulateWith(t, &Incident{Seed: 1}, demo.Options{Arbitrator: h.has(garbd)}), t: t}
 		s.notes = map[string][]hostnotes.Note{}
@@ -238,7 +238,7 @@ func (s *staged) copies(node string) (all []rowSet) {
 	return all
 }
 
-func (s *staged) state(h history) *state {
+func (s *staged) state(h story) *state {
 	out := &state{history: h, choice: s.choice}
 	for i, node := range threeNodes {
 		n := observe(s, node)

@@ -9,11 +9,12 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // state is what a history leads to: the truth, and what the hosts show of it.
 type state struct {
-	history history
+	history story
 	nodes   [3]nodeState
 	choice  // that a person has made in that history, if any
 }
@@ -35,7 +36,7 @@ const (
 
 type nodeState struct {
 	shape
-	position host.Position
+	position history.Position
 	view     string // the members in gvwstate.dat
 
 	rows     rowSet

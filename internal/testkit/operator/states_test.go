@@ -24,7 +24,7 @@ var (
 func TestEverySmallStateIsRecovered(t *testing.T) {
 	testkit.SkipIfShort(t)
 	if *onlyHistory != "" {
-		judgeStates(t, statesOf(t, []history{parseHistory(*onlyHistory)}))
+		judgeStates(t, statesOf(t, []story{parseHistory(*onlyHistory)}))
 		return
 	}
 	judgeStates(t, enumerate(t, *depth))
@@ -62,7 +62,7 @@ var knownHistories = []string{
 
 func TestStatesThatOnceWentWrongAreRecovered(t *testing.T) {
 	testkit.SkipIfShort(t)
-	var all []history
+	var all []story
 	for _, text := range testkit.ShortSample(knownHistories) {
 		all = append(all, parseHistory(text))
 	}
@@ -81,7 +81,7 @@ func inParallel[T fmt.Stringer](t *testing.T, items []T, do func(*testing.T, int
 	})
 }
 
-func statesOf(t *testing.T, histories []history) []*state {
+func statesOf(t *testing.T, histories []story) []*state {
 	states := make([]*state, len(histories))
 	inParallel(t, histories, func(t *testing.T, i int) {
 		afterHistory(t, histories[i], func(s *staged) { states[i] = s.state(histories[i]) })
@@ -91,10 +91,10 @@ func statesOf(t *testing.T, histories []history) []*state {
 
 // enumerate returns each distinct state that some events lead to, with its shortest history.
 func enumerate(t *testing.T, events int) []*state {
-	all := statesOf(t, []history{nil})
+	all := statesOf(t, []story{nil})
 	seen, newest := map[string]bool{fmt.Sprint(all[0].key(), false, false): true}, all
 	for length := range events + 1 {
-		var longer []history
+		var longer []story
 		for _, s := range newest {
 			for _, e := range nextEvents(s) {
 				if length < events || e.kind == heal { // no advice repairs a network, so that comes last in any case

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/diagnosis/step"
 	"github.com/galeratop/galeratop/model/galera"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -246,7 +247,8 @@ func istImpossible(v *rule.View) []model.Finding {
 		st := n.Status()
 		last := model.Seqno(st.LastCommitted)
 		away := !n.Up() || !st.InPrimary() && st.State() == model.StateInitialized
-		if n.Sample == nil || !away || n.Link == model.LinkConnecting || n.Link == model.LinkStale || !last.Known || last.V <= 0 || strings.Trim(st.LocalStateUUID, "0-") == "" {
+		if n.Sample == nil || !away || n.Link == model.LinkConnecting || n.Link == model.LinkStale || !last.Known ||
+			last.V <= 0 || !history.IsSet(st.LocalStateUUID) {
 			continue
 		}
 		if slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {

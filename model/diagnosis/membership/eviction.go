@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/diagnosis/step"
+	"github.com/galeratop/galeratop/model/history"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
@@ -49,7 +50,7 @@ func mayKeepOut(list string, n *model.Node) bool {
 	if n.Defunct() {
 		return false
 	}
-	if id := n.Status().GcommUUID; strings.Trim(id, "0-") != "" {
+	if id := n.Status().GcommUUID; history.IsSet(id) {
 		return slices.Contains(strings.Split(list, ","), id)
 	}
 	return judge.StandingOf(n).Place == model.Evicted || (!n.Synced() && mayBeListed(n, list))
@@ -93,7 +94,7 @@ func explainEviction(v *rule.View, n *model.Node, f *model.Finding) {
 	list, own := witnesses[0].Status().EVSEvictList, n.Status().GcommUUID
 	isListed := slices.Contains(strings.Split(list, ","), own)
 	proven := isListed || judge.StandingOf(n).Place == model.Evicted
-	if !proven && strings.Trim(own, "0-") != "" {
+	if !proven && history.IsSet(own) {
 		return
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(witnesses[0], "wsrep_evs_evict_list", list))

@@ -196,7 +196,8 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 		Why: "The nodes that answer have lost the majority. The others may have crashed, hung, or still be the Primary Component " +
 			"behind a broken network; from here there is no way to know. Unreachable does not mean dead.",
 		Do: []string{
-			"Find out on their hosts whether " + gone + humanize.Agree(len(unseen), " runs", " run") + ", and whether an arbitrator does. Check from another network too.",
+			"Find out on their hosts whether " + gone + humanize.Agree(len(unseen), " runs", " run") +
+				", and whether an arbitrator does. Check from another network too.",
 			"Restore the network or start whatever is stopped; do not bootstrap anything.",
 			useRecovery,
 		},
