@@ -50,7 +50,7 @@ func (h *Host) AddLog(text string, zone *time.Location) {
 	events := Parse(text, zone)
 	h.cutOff = cutOffs(events)
 	if h.Tally != nil {
-		h.Tally.MarkRoutine(slices.Values(events))
+		h.Tally.MarkRoutine(Changes(slices.Values(events)))
 	}
 	for _, e := range events {
 		switch {

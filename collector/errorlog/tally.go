@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -46,6 +47,29 @@ type Pattern struct {
 	key     string
 	dropped int  // lines of later rows that were dropped for room; they still count for what is usual
 	first   bool // the row has only the first line of its pattern, and so dates it
+	// seconds has the lines of each second of the minute. Those that a host has only counted are in the first.
+	seconds [60]int32
+}
+
+func (p *Pattern) count(at time.Time, lines int) {
+	p.At, p.Count = at, p.Count+lines
+	p.seconds[0] += int32(min(lines-1, math.MaxInt32))
+	p.seconds[at.Second()]++
+}
+
+// upTo returns a row without its lines after a moment.
+func (p *Pattern) upTo(until time.Time) Pattern {
+	row := *p
+	if !p.At.After(until) {
+		return row
+	}
+	row.At, row.Count = until, 0
+	for second, lines := range p.seconds {
+		if !p.At.Truncate(time.Minute).Add(time.Duration(second) * time.Second).After(until) {
+			row.Count += int(lines)
+		}
+	}
+	return row
 }
 
 // Count reads a log into a Tally. If counted is set, a host has put a tab and the number of like lines after each.
@@ -76,7 +100,7 @@ func (t *Tally) add(l *Line, count int) {
 	row := t.latest[key]
 	sameMinute := row != nil && row.At.Truncate(time.Minute).Equal(l.At.Truncate(time.Minute))
 	if sameMinute && !row.first {
-		row.At, row.Count = l.At, row.Count+count
+		row.count(l.At, count)
 		return
 	}
 	if len(t.rows) >= maxTallyRows {
@@ -85,7 +109,8 @@ func (t *Tally) add(l *Line, count int) {
 	if t.latest == nil {
 		t.latest = map[string]*Pattern{}
 	}
-	next := &Pattern{Line: cleanLine(*l), Count: count, Cause: Match(*l), Routine: probe, key: key}
+	next := &Pattern{Line: cleanLine(*l), Cause: Match(*l), Routine: probe, key: key}
+	next.count(l.At, count)
 	next.first = row == nil
 	t.rows, t.latest[key] = append(t.rows, next), next
 }
@@ -148,15 +173,19 @@ func largePage(text string) int64 {
 	return 0
 }
 
-// MarkRoutine marks what was logged around the events that every healthy cluster has. It may be called repeatedly.
-func (t *Tally) MarkRoutine(events iter.Seq[Event]) {
-	var changes []time.Time
+// Changes returns the sorted times of the events that every healthy cluster has.
+func Changes(events iter.Seq[Event]) (times []time.Time) {
 	for e := range events {
 		if e.Kind != Trouble && e.Kind != Summary {
-			changes = append(changes, e.At)
+			times = append(times, e.At)
 		}
 	}
-	slices.SortFunc(changes, time.Time.Compare)
+	slices.SortFunc(times, time.Time.Compare)
+	return times
+}
+
+// MarkRoutine marks what was logged around some Changes. It may be called repeatedly.
+func (t *Tally) MarkRoutine(changes []time.Time) {
 	for _, row := range t.rows {
 		i, _ := slices.BinarySearchFunc(changes, row.At.Add(-changeMargin), time.Time.Compare)
 		if i < len(changes) && changes[i].Sub(row.At) <= changeMargin {
@@ -171,9 +200,10 @@ func (t *Tally) Patterns(since, until time.Time) []Pattern {
 	past := max(until.Sub(t.from)-model.TroubleSpan, until.Sub(t.from)/10)
 	split := t.from.Add(past)
 	before, after, found := map[string]int{}, map[string]int{}, map[string]Pattern{}
-	for _, row := range t.rows {
+	for _, whole := range t.rows {
+		row := whole.upTo(until)
 		switch {
-		case row.At.After(until):
+		case row.Count == 0:
 			continue
 		case !row.At.After(split):
 			before[row.key] += row.Count + row.dropped
@@ -182,7 +212,7 @@ func (t *Tally) Patterns(since, until time.Time) []Pattern {
 		}
 		if !row.At.Before(since) {
 			sum, seen := found[row.key]
-			p := *row
+			p := row
 			p.Count, p.Routine = p.Count+sum.Count, p.Routine && (sum.Routine || !seen)
 			found[row.key] = p
 		}

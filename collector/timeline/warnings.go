@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -17,8 +18,15 @@ const maxPatterns = 3
 func (s *study) warnings(entries []Entry) (out []Conclusion) {
 	for _, n := range s.nodes {
 		silent := !slices.ContainsFunc(entries, func(e Entry) bool { return e.Node == n.name })
+		changes := errorlog.Changes(func(yield func(errorlog.Event) bool) {
+			for _, e := range n.events {
+				if !yield(e.Event) {
+					return
+				}
+			}
+		})
 		for _, f := range n.files {
-			patterns := s.patterns(n, f, s.All || silent)
+			patterns := s.patterns(f, changes, s.All || silent)
 			if !s.All {
 				patterns = patterns[:min(len(patterns), maxPatterns)]
 			}
@@ -32,17 +40,11 @@ func (s *study) warnings(entries []Entry) (out []Conclusion) {
 }
 
 // patterns returns those that are unusual or understood first, then the other frequent ones.
-func (s *study) patterns(n *node, f *file, routineToo bool) []errorlog.Pattern {
+func (s *study) patterns(f *file, changes []time.Time, routineToo bool) []errorlog.Pattern {
 	if f.tally == nil {
 		return nil
 	}
-	f.tally.MarkRoutine(func(yield func(errorlog.Event) bool) {
-		for _, e := range n.events {
-			if !yield(e.Event) {
-				return
-			}
-		}
-	})
+	f.tally.MarkRoutine(changes)
 	var unusual, others []errorlog.Pattern
 	for _, p := range f.tally.Patterns(s.since, cmp.Or(s.until, s.Now, f.last)) {
 		switch {
