@@ -91,8 +91,11 @@ func (b *bundle) troubleOf(f *model.Finding, s *model.Snapshot) trouble {
 	if since.Sub(b.firstSnapshot).Abs() > 5*time.Second {
 		t.earliest = since
 	}
-	if slices.Contains(stopsWrites, f.Rule) {
+	switch {
+	case slices.Contains(stopsWrites, f.Rule):
 		t.fault = timeline.FaultOutage
+	case f.Rule == "split-brain":
+		t.fault = timeline.FaultSplit
 	}
 	t.slows = t.fault == 0 && f.Rule == "flow-control"
 	t.lastUntil(s.At)
@@ -172,6 +175,7 @@ func (p *period) covers(at time.Time) bool {
 // findings about nodes that do not answer. It returns nil if nodes were only stopped, and others served.
 func (x *incident) mainTrouble() *trouble {
 	for _, fits := range []func(trouble) bool{
+		func(t trouble) bool { return t.fault == timeline.FaultSplit && t.nodes != nil },
 		func(t trouble) bool { return t.fault == timeline.FaultSplit },
 		func(t trouble) bool { return t.fault == timeline.FaultDied },
 		func(t trouble) bool { return t.fault != timeline.FaultStopped },

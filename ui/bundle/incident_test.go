@@ -111,3 +111,13 @@ func TestAfterAStepBackTheSummaryBeginsAtTheEarliestSnapshot(t *testing.T) {
 		t.Errorf("got %q until %v, want from %s until %v", got, b.To, want, minute(31))
 	}
 }
+
+func TestARecordedSplitBrainLeadsItsIncident(t *testing.T) {
+	b := hourWith(timeline.FaultDied)
+	f := model.Finding{Rule: "split-brain", Level: model.LevelCritical, Kind: model.KindFault, Since: minute(12)}
+	b.watch(&model.Snapshot{At: minute(12), Findings: []model.Finding{f}})
+	b.watch(&model.Snapshot{At: minute(14)})
+	if got := b.incidents(); len(got) != 1 || got[0].mainTrouble().fault != timeline.FaultSplit {
+		t.Errorf("got %+v", got)
+	}
+}
