@@ -73,8 +73,8 @@ func allAnswer(c *Case) actions.Check {
 	}
 	found := actions.Names(silent) + " " + humanize.Agree(len(silent), "does", "do") + " not answer, and may still be Primary"
 	if !slices.ContainsFunc(silent, func(n *model.Node) bool { return !judge.Stopped(c.Snapshot, n) }) {
-		found = actions.Names(silent) + " had no server when last seen, but this step has not read that; " +
-			"galeratop recover does"
+		found = actions.Names(silent) + " had no server a moment ago, but this step cannot make sure of that; " +
+			"galeratop recover can"
 	}
 	out := actions.Unproven(text, found).RefusedAs("member-unreachable")
 	for _, n := range silent {

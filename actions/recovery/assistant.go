@@ -114,6 +114,9 @@ func (a *Assistant) Next() *steps.Move {
 	if m.Kind == steps.Done {
 		a.lastTry = lastTry{}
 	}
+	if m.Order != nil && m.Order.Action != service.RemoveCopy && e.Choices.removesACopy() {
+		a.remember(needsNoRoom{})
+	}
 	if !a.holdsDone && e.Choices.Keep == "" { // otherwise the question has said so
 		announceHolds(e, m)
 	}

@@ -88,7 +88,8 @@ func heldUp(w *world) *steps.Move {
 	}
 	for _, n := range w.inState(isStopped, outside) {
 		m := newRejoin(w).obstacle(n)
-		if m != nil && (m.Code == "disk-full" || m.Code == "no-room-for-sst") {
+		lacksRoom := m != nil && (m.Code == "disk-full" || m.Code == "no-room-for-sst")
+		if lacksRoom && n.state == isStopped && n.reading.State.CopiesShareItsDisk() {
 			return newRejoin(w).offerRemoval(n, m)
 		}
 		if m != nil {

@@ -2,7 +2,9 @@ package recovery
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/service"
@@ -15,7 +17,7 @@ func takeBack(w *world) *steps.Move {
 	hasData := func(n *node) bool { return !n.dead && !n.isEmpty() && w.toTakeBack(n) == "" }
 	isLast := len(w.primaries) == 0 && !slices.ContainsFunc(w.members, hasData)
 	for _, n := range w.inState(isStopped) {
-		if w.toTakeBack(n) == "" || !(isLast || n.reading.State.LacksFilesForSST()) {
+		if w.toTakeBack(n) == "" || !isLast && !n.reading.State.LacksFilesForSST() {
 			continue
 		}
 		means := "The data of " + n.Name + " was set aside for an SST, but its method now needs those files."
@@ -51,7 +53,7 @@ func (w *world) copyOf(o steps.Order) string {
 
 // removalWords name the copy, so that they hold for no other.
 func removalWords(copyDir string) string {
-	return "remove the copy of " + host.CopiedAt(copyDir).Local().Format(time.DateTime)
+	return removalPrefix + host.CopiedAt(copyDir).Local().Format(time.DateTime)
 }
 
 // offerRemoval adds to a move that lacks room the words that remove an older copy. Once they are typed, it
@@ -72,4 +74,20 @@ func (j *rejoin) offerRemoval(n *node, short *steps.Move) *steps.Move {
 	return j.act(steps.Order{Node: n.ID, Action: service.RemoveCopy}, steps.Move{
 		Title: "Remove " + oldest + " on " + n.Name, Found: short.Found, Means: "That makes room on its disk.",
 	})
+}
+
+const removalPrefix = "remove the copy of "
+
+func isRemoval(words string) bool { return strings.HasPrefix(words, removalPrefix) }
+
+func (c *Choices) removesACopy() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(c.Words)), isRemoval)
+}
+
+// needsNoRoom is another step that is offered in the place of a removal. Having seen the copy kept, a person is asked
+// again.
+type needsNoRoom struct{}
+
+func (needsNoRoom) apply(c *Choices, _ time.Time) {
+	maps.DeleteFunc(c.Words, func(words string, _ Declaration) bool { return isRemoval(words) })
 }

@@ -83,16 +83,18 @@ func describeCopy(c *hostCase, p *actions.Plan) {
 	p.AddEffect(c.copyText(data.Reusable != "" || data.Moved()))
 }
 
+const keepCopy = "Keep it until the node is Synced; then remove it with "
+
 // copyText says where the copy is, how large it is, and how it is removed. A copy is named when its step
 // starts, so the name of one that does not exist yet is a pattern.
 func (c *hostCase) copyText(exists bool) string {
 	bytes, measured, _ := dataSize(c.reading())
 	data := &c.state().Data.Value
 	place, removal := c.copyPath(), "rm -r"
-	words := "The copy of %s is in %s, and uses %s. Remove it later with %s."
+	words := "The copy of %s is in %s, and uses %s. " + keepCopy + "%s."
 	if !exists {
 		place = strings.Replace(place, c.subject.stamp, "<time>", 1)
-		words = "The copy of %s will be in %s, and use %s. Remove it later with %s."
+		words = "The copy of %s will be in %s, and use %s. " + keepCopy + "%s."
 	}
 	if data.Container != "" {
 		removal = "volume rm"
@@ -102,7 +104,7 @@ func (c *hostCase) copyText(exists bool) string {
 	}
 	text := fmt.Sprintf(words, c.node.Name, place, sizeText(bytes+data.ElsewhereSize, measured), removal)
 	if data.Moved() { // what is left says nothing about the size
-		text = "The data of " + c.node.Name + " is kept in " + place + ". Remove it later with rm -r."
+		text = "The data of " + c.node.Name + " is kept in " + place + ". " + keepCopy + "rm -r."
 	}
 	return text
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -51,12 +52,13 @@ func kill(ctx context.Context, w *hostWork) error {
 	return runOperation(operations.Kill)(ctx, w)
 }
 
-// endLoop kills a container until it stays stopped: between two turns there is nothing to stop, and the runtime goes on.
-// It asks only the runtime, since a command inside may hang.
+// endLoop kills a container until it stays stopped: between two turns there is nothing to stop, and the runtime goes
+// on. It asks only the runtime, since a command inside may hang.
 func endLoop(ctx context.Context, w *hostWork) error {
-	const limit, restartTime = time.Minute, 2 * time.Second
-	for end := time.Now().Add(limit); time.Now().Before(end); {
-		killErr := runOperation(operations.Kill)(ctx, w)
+	const limit, restartTime, pause = time.Minute, 2 * time.Second, 100 * time.Millisecond
+	var killErr error // between two turns, a kill fails
+	for end := time.Now().Add(limit); time.Now().Before(end); time.Sleep(pause) {
+		killErr = runOperation(operations.Kill)(ctx, w)
 		w.ran = slices.Compact(w.ran)
 		if errors.As(killErr, new(rejoinedError)) {
 			return killErr
@@ -66,7 +68,7 @@ func endLoop(ctx context.Context, w *hostWork) error {
 			return err
 		}
 	}
-	return errors.New("its runtime keeps starting the container; take its restart policy away")
+	return cmp.Or(killErr, errors.New("its runtime keeps starting the container; take its restart policy away"))
 }
 
 // longSilence is how long a server must be unresponsive before it may be killed: longer than a hiccup of the network,

@@ -36,7 +36,7 @@ type lossError struct {
 func (e *lossError) Error() string { return e.text }
 
 func (e *lossError) result() string {
-	return e.text + " galeratop has stopped waiting, but the step may go on there."
+	return e.text + " galeratop has stopped waiting, but the command may go on."
 }
 
 // lossOf returns the loss that has ended a context of watching, or nil.
@@ -51,12 +51,13 @@ type watch struct {
 	subject    *hostSubject
 	step       int
 	hostSilent atomic.Bool
+	goneAt     map[string]time.Time // when each other member was first missed
 }
 
 // watching returns a context that ends with a lossError. Each loss is published as soon as it is seen.
 func watching(ctx context.Context, r *actions.Run, subject *hostSubject, step int) (_ context.Context, stop func()) {
 	ctx, end := context.WithCancelCause(ctx)
-	w := &watch{run: r, subject: subject, step: step}
+	w := &watch{run: r, subject: subject, step: step, goneAt: map[string]time.Time{}}
 	var lookouts safe.Group
 	lookouts.Go(func() { end(w.awaitLoss(ctx)) })
 	lookouts.Go(func() { w.probeHost(ctx) })
@@ -85,12 +86,12 @@ func (w *watch) probeHost(ctx context.Context) {
 // awaitLoss returns nil if ctx ends first.
 func (w *watch) awaitLoss(ctx context.Context) error {
 	var told string
-	for whole := time.Now(); ; {
+	for lastWhole := time.Now(); ; {
 		s, news := w.run.Runner.Observed()
 		lost := w.loss(s)
 		if lost == nil {
-			whole = time.Now()
-		} else if lost.certain || time.Since(whole) > lossPatience {
+			lastWhole = time.Now()
+		} else if lost.certain || time.Since(lastWhole) > lossPatience {
 			return lost
 		}
 		if text := w.trouble(s, lost); text != told {
@@ -111,7 +112,7 @@ func (w *watch) tell(trouble string) {
 	w.subject.mutex.Lock()
 	w.subject.trouble = trouble
 	w.subject.mutex.Unlock()
-	w.run.Alarm(w.step, cmp.Or(trouble, "That has passed, and the step goes on."))
+	w.run.Alarm(w.step, cmp.Or(trouble, "The step goes on."))
 }
 
 // progress returns the news of a step that is being verified. A trouble keeps its place.
@@ -144,9 +145,7 @@ func (w *watch) trouble(s *model.Snapshot, lost *lossError) string {
 		return lost.text
 	}
 	own := w.subject.before
-	gone := model.NodesWhere(s.Nodes, func(n *model.Node) bool {
-		return slices.Contains(w.subject.members, n.ID) && !actions.Serves(n) && !s.GivenUp(n.ID)
-	})
+	gone := w.justGone(s)
 	starts := w.subject.row.tasks[w.step].starts
 	if len(gone) == 0 {
 		if starts && w.subject.running() {
@@ -154,7 +153,8 @@ func (w *watch) trouble(s *model.Snapshot, lost *lossError) string {
 		}
 		return ""
 	}
-	text := actions.Names(gone) + " " + humanize.Agree(len(gone), "has", "have") + " just left the Primary Component, or " +
+	text := actions.Names(gone) + " " + humanize.Agree(len(gone), "has", "have") +
+		" just left the Primary Component, or " +
 		humanize.Agree(len(gone), "does", "do") + " not answer."
 	if starts {
 		text += " If that was the donor, the start of " + own.Name + " fails."
@@ -162,9 +162,26 @@ func (w *watch) trouble(s *model.Snapshot, lost *lossError) string {
 	return text
 }
 
+// justGone returns the other members that have left a moment ago. After that, the step's own state matters more.
+func (w *watch) justGone(s *model.Snapshot) (gone []*model.Node) {
+	for _, n := range s.Nodes {
+		if !slices.Contains(w.subject.members, n.ID) || actions.Serves(n) || s.GivenUp(n.ID) {
+			delete(w.goneAt, n.ID)
+			continue
+		}
+		w.goneAt[n.ID] = cmp.Or(w.goneAt[n.ID], time.Now())
+		if time.Since(w.goneAt[n.ID]) < lossPatience {
+			gone = append(gone, n)
+		}
+	}
+	return gone
+}
+
 // otherMembers returns the IDs of the nodes beside one that are in a Primary Component.
 func otherMembers(s *model.Snapshot, own string) []string {
-	return model.IDs(model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool { return n.ID != own && actions.Serves(n) }))
+	return model.IDs(model.NodesWhere(s.Members().Nodes, func(n *model.Node) bool {
+		return n.ID != own && actions.Serves(n)
+	}))
 }
 
 // groupState is what is seen of the Primary Component that a node is to join.

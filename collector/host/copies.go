@@ -169,3 +169,6 @@ func parseCopy(pid string, args []string) (dir string, h Holder) {
 	}
 	return dir, Holder{Who: "process " + pid, What: "a copy of the data", Since: since}
 }
+
+// CopiesShareItsDisk reports whether the removal of a copy makes room in the data directory.
+func (s *State) CopiesShareItsDisk() bool { return s.Data.Value.ParentDisk.mount == s.Disk.Value.mount }

@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -32,7 +33,7 @@ func (c *analysis) cure() string {
 	if unit := &c.State.Unit.Value; c.byCommand() {
 		return "For " + c.Name + " to join, " + unit.Cure() + "; wsrep_cluster_address must list the members."
 	}
-	return fmt.Sprintf(writeMembers, c.Name)
+	return cmp.Or(c.State.BootstrapCure(), fmt.Sprintf(writeMembers, c.Name))
 }
 
 // refused reports whether Galera is certain to refuse the bootstrap because safe_to_bootstrap is 0.
