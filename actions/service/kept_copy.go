@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/model/judge/effect"
 )
 
@@ -52,7 +53,8 @@ var takeBackTask = func() task {
 	}, hasEnded("The data is back, and the node is held."), "")
 	takeBack := t.run
 	t.lines = func(c *hostCase) ([]string, error) {
-		return append(c.holdLines(), "rename the files of "+c.toTakeBack()+" into "+c.state().Data.Value.Dir), nil
+		from, to := quote.Shell(c.toTakeBack()), quote.Shell(c.state().Data.Value.Dir)
+		return append(c.holdLines(), "rename the files of "+from+" into "+to), nil
 	}
 	t.run = func(ctx context.Context, w *hostWork) error {
 		if !w.state().Held() { // unlike before a stop, a hold that fails ends the step
