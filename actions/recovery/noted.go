@@ -70,17 +70,9 @@ func noteOutput(r *inventory.Reading, output *host.History) {
 		m.Record, r.Manager = waitingRecord(output.Text), &m
 		return
 	}
-	var at history.Position
-	for _, e := range errorlog.Parse(output.Text, output.Zone) {
-		switch {
-		case e.Kind == errorlog.Recovered, e.Kind == errorlog.Loaded && e.Position.Known():
-			at = e.Position
-		case e.Kind == errorlog.Ready, e.Kind == errorlog.Founding, e.Kind == errorlog.Behind, e.Kind == errorlog.Viewed && e.View.Primary:
-			at = history.Position{} // its data may have changed since
-		}
-	}
+	at := history.Untouched(errorlog.Facts(errorlog.Parse(output.Text, output.Zone)))
 	if at.Known() && !r.Position().Exact() {
-		r.Recovered = &history.Position{UUID: at.UUID, Seqno: at.Seqno}
+		r.Recovered = &at
 	}
 }
 

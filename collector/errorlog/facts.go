@@ -6,7 +6,8 @@ var factOfKind = map[Kind]history.Kind{
 	Started: history.Started, Recovered: history.Recovered, Loaded: history.Loaded, Positioned: history.Positioned,
 	Viewed: history.Viewed, Behind: history.Behind, Requested: history.Requested, Stopped: history.Stopped,
 	ReceivingIST: history.ReceivingIST, ReceivedSST: history.ReceivedSST,
-	Reversed: history.Refused, Conflict: history.Refused,
+	Reversed: history.Refused, Conflict: history.Refused, Founding: history.Founding, Ready: history.Ready,
+	Stopping: history.Leaving, Crashed: history.Leaving, Aborted: history.Leaving, Outvoted: history.Leaving,
 }
 
 var factOfState = map[string]history.Kind{
@@ -26,11 +27,14 @@ func (e *Event) Fact() history.Fact {
 	return f
 }
 
-// Follow returns the trace of one node's events, and a step for each.
-func Follow(events []Event) (history.Trace, []history.Step) {
+// Facts returns the fact of each event.
+func Facts(events []Event) []history.Fact {
 	facts := make([]history.Fact, len(events))
 	for i := range events {
 		facts[i] = events[i].Fact()
 	}
-	return history.Follow(facts)
+	return facts
 }
+
+// Follow returns the trace of one node's events, and a step for each.
+func Follow(events []Event) (history.Trace, []history.Step) { return history.Follow(Facts(events)) }

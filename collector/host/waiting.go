@@ -20,7 +20,7 @@ func WaitsToFollow(state *State, leader *model.Node) bool {
 	if !state.Server.Value.Running || saved == nil || !slices.Contains(saved.Members, own.GcommUUID) {
 		return false
 	}
-	view := currentView(state.Log.Value.Lines)
+	view := history.CurrentView(errorlog.Facts(errorlog.Parse(strings.Join(state.Log.Value.Lines, "\n"), time.UTC)))
 	if view == nil || view.Primary || view.Own < 0 || int64(view.Size) != own.ClusterSize.Or(0) {
 		return false
 	}
@@ -31,18 +31,4 @@ func WaitsToFollow(state *State, leader *model.Node) bool {
 	last, oldest := own.LastCommitted.Or(-1), own.CachedDownto.Or(0)
 	inCache := oldest > 0 && oldest <= view.Seqno+1
 	return view.Seqno == last || (view.Seqno < last && inCache)
-}
-
-// currentView returns the last view of the server that runs now, or nil.
-func currentView(lines []string) (view *history.Membership) {
-	var ofRun *history.Membership
-	for _, e := range errorlog.Parse(strings.Join(lines, "\n"), time.UTC) {
-		if e.Kind == errorlog.Viewed {
-			ofRun = e.View
-		}
-		if e.Kind == errorlog.Summary { // it closes each run, also the last
-			view, ofRun = ofRun, nil
-		}
-	}
-	return view
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model/history"
 )
 
 // Fault says how the service was interrupted.
@@ -59,93 +60,47 @@ func (s *study) interruptions(partings []Conclusion) (out []Interruption) {
 	return out
 }
 
-// downtimes returns the times from each end of a node's service until it served again.
+// downtimes adds to those of a node's history how each began.
 func (s *study) downtimes(n *node) (out []Interruption) {
-	serves := false
-	for i, e := range n.events {
-		fault := faultOf(e)
-		// A log that begins in the middle of a run does not show that its node became Synced.
-		if len(out) == 0 && fault != 0 && n.events[0].Kind != errorlog.Started {
-			serves = true
-		}
+	for _, d := range history.Downtimes(n.facts) {
+		e := n.events[d.Index]
+		i := Interruption{Fault: FaultDied, Nodes: []string{n.name}, Earliest: e.At, Began: e.At, Ended: d.Ended}
 		switch {
-		case e.State == "SYNCED", len(out) > 0 && out[len(out)-1].isEndedBy(e):
-			if !serves && len(out) > 0 {
-				out[len(out)-1].Ended = e.At
-			}
-			serves = true
-		case e.Kind == errorlog.Ready && serves && len(out) > 0: // A server may be Synced before it lets clients in.
-			out[len(out)-1].Ended = e.At
-		case serves && fault != 0:
-			serves = false
-			out = append(out, s.downtime(n, n.events[i:], fault))
+		case d.CutOff:
+			i.Fault = FaultCutOff
+		case e.Kind == errorlog.Stopping, e.Kind == errorlog.Summary && e.Run.End == errorlog.EndStopped:
+			i.Fault = FaultStopped
+		default:
+			s.explainDeath(&i, n, n.events[d.Index:])
 		}
+		out = append(out, i)
 	}
 	return out
 }
 
-// isEndedBy reports whether a node that was cut off is Primary again. If it has missed nothing, it logs no new state.
-func (i *Interruption) isEndedBy(e *event) bool {
-	return i.Fault == FaultCutOff && e.Kind == errorlog.Viewed && e.View.Primary
-}
-
-func faultOf(e *event) Fault {
-	switch e.Kind {
-	case errorlog.Stopping:
-		return FaultStopped
-	case errorlog.Crashed, errorlog.Aborted, errorlog.Outvoted:
-		return FaultDied
-	case errorlog.Viewed:
-		if !e.View.Primary {
-			return FaultCutOff
-		}
-	case errorlog.Summary:
-		if e.Run.End == errorlog.EndStopped {
-			return FaultStopped
-		}
-		if e.Run.End != errorlog.Unended {
-			return FaultDied
-		}
-	}
-	return 0
-}
-
-// downtime takes the events of a node from the one that ended its service.
-func (s *study) downtime(n *node, from []*event, fault Fault) Interruption {
-	e := from[0]
-	d := Interruption{Fault: fault, Nodes: []string{n.name}, Earliest: e.At, Began: e.At}
+// explainDeath takes the events of a node from the one that ended its service.
+func (s *study) explainDeath(d *Interruption, n *node, from []*event) {
 	end := firstOf(from, func(e *event) bool { return e.Kind == errorlog.Summary })
-	if fault == FaultDied && end != nil && s.reason[end.Run] != nil {
+	if end != nil && s.reason[end.Run] != nil {
 		d.Cause = s.reason[end.Run].cause
 	}
-	if e.Kind != errorlog.Summary || e.Run.End != errorlog.EndVanished {
-		return d
+	if end != from[0] || end.Run.End != errorlog.EndVanished {
+		return
 	}
-	// Its log just breaks off. Had it lived, it would have logged the next view, and the next start of any node.
-	d.Earliest = slices.MaxFunc([]time.Time{e.At, e.Run.Last}, time.Time.Compare)
+	d.Earliest = slices.MaxFunc([]time.Time{end.At, end.Run.Last}, time.Time.Compare)
 	d.Began = d.Earliest
-	sign := s.signOfDeath(n, d.Earliest)
-	if sign != nil {
-		d.Began = sign.At
+	logs := make([][]history.Fact, len(s.nodes))
+	for i, other := range s.nodes {
+		logs[i] = other.facts
 	}
-	if sign != nil && sign.Kind == errorlog.Viewed { // A survivor notices within seconds.
+	sign := history.SignOfDeath(logs, n.logged, d.Earliest)
+	if sign == nil {
+		return
+	}
+	d.Began = sign.At
+	if sign.Kind != history.Started { // A survivor notices within seconds.
 		d.Earliest = sign.At
 	}
-	return d
-}
-
-// signOfDeath returns the first event after a moment that a node would have logged, had it lived.
-func (s *study) signOfDeath(n *node, after time.Time) (sign *event) {
-	for _, other := range s.nodes {
-		next := firstOf(other.events, func(o *event) bool {
-			without := o.Kind == errorlog.Viewed && !o.View.FromSST && !slices.Contains(memberNames(o.View), n.logged)
-			return o.At.After(after) && (without || o.Kind == errorlog.Started)
-		})
-		if next != nil && (sign == nil || next.At.Before(sign.At)) {
-			sign = next
-		}
-	}
-	return sign
 }
 
 // outages returns the times in which all of some nodes were down.

@@ -17,11 +17,7 @@ type lineage struct {
 func (s *study) lineage() *lineage {
 	logs := make([]history.Log, len(s.nodes))
 	for i, n := range s.nodes {
-		facts := make([]history.Fact, len(n.events))
-		for j, e := range n.events {
-			facts[j] = e.Fact()
-		}
-		trace, _ := history.Follow(facts)
+		trace, _ := history.Follow(n.facts)
 		logs[i] = history.Log{Trace: &trace, Label: n.name}
 	}
 	return &lineage{s, history.Of(logs...)}

@@ -21,6 +21,7 @@ type node struct {
 	logged string // its name in the logs of the others; "" if that is not known
 	files  []*file
 	events []*event
+	facts  []history.Fact    // of each event
 	lines  map[lineAt]*event // those that may explain a failure
 }
 
@@ -71,6 +72,10 @@ func nodesOf(files []*file) []*node {
 	for _, n := range nodes {
 		slices.SortStableFunc(n.files, byAge)
 		n.events = n.merged()
+		n.facts = make([]history.Fact, len(n.events))
+		for i, e := range n.events {
+			n.facts[i] = e.Fact()
+		}
 		if slices.ContainsFunc(n.files, named) {
 			n.name = cmp.Or(n.name, n.logged)
 		}

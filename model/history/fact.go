@@ -12,6 +12,9 @@ type Kind uint8
 const (
 	Alive        Kind = iota // nothing but that the server ran
 	Started                  // a server process began
+	Founding                 // it starts a cluster
+	Ready                    // it lets clients in
+	Leaving                  // it was told to stop, or is dying
 	Recovered                // --wsrep-recover found Position
 	Loaded                   // the provider was loaded with Position
 	Positioned               // it offers Position to the group

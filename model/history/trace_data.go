@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -41,7 +42,7 @@ type dataWalk struct {
 
 func (w *dataWalk) step(f *Fact, entry *Entry) Step {
 	w.now, w.done = f.At, Step{}
-	if f.Kind != Alive && f.Kind != Ended {
+	if !slices.Contains([]Kind{Alive, Founding, Ready, Leaving, Ended}, f.Kind) { // these say nothing of the data
 		w.From = cmp.Or(w.From, f.At)
 	}
 	switch f.Kind {

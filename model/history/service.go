@@ -1,0 +1,87 @@
+package history
+
+import (
+	"slices"
+	"time"
+)
+
+// This file says when a node has served, and what its server does now.
+
+// Downtime lasts from the end of a node's service until it served again.
+type Downtime struct {
+	Index  int       // of the fact that ended the service
+	CutOff bool      // its server lived, outside the Primary Component
+	Ended  time.Time // zero if the log shows no end
+}
+
+// Downtimes returns those of one log.
+func Downtimes(facts []Fact) (all []Downtime) {
+	serves := false
+	for i, f := range facts {
+		cutOff := f.Kind == Viewed && !f.View.Primary
+		fails := cutOff || f.Kind == Leaving || f.Kind == Ended
+		if len(all) == 0 {
+			// A log that begins in the middle of a run does not show that its node became Synced.
+			if fails && (serves || facts[0].Kind != Started) {
+				all = append(all, Downtime{Index: i, CutOff: cutOff})
+			}
+			serves = f.Kind == Synced || serves && !fails
+			continue
+		}
+		switch last := &all[len(all)-1]; {
+		case serves && fails:
+			serves, all = false, append(all, Downtime{Index: i, CutOff: cutOff})
+		case !serves && last.isEndedBy(&f):
+			serves, last.Ended = true, f.At
+		case serves && f.Kind == Ready: // A server may be Synced before it lets clients in.
+			last.Ended = f.At
+		}
+	}
+	return all
+}
+
+// isEndedBy knows that a node which was cut off, and has missed nothing, logs no new state.
+func (d *Downtime) isEndedBy(f *Fact) bool {
+	return f.Kind == Synced || d.CutOff && f.Kind == Viewed && f.View.Primary
+}
+
+// SignOfDeath returns the first fact after a moment that the named node would have logged too, had it lived: a view
+// without it, or the start of any server. It is nil if there is none.
+func SignOfDeath(logs [][]Fact, name string, after time.Time) (sign *Fact) {
+	isNode := func(m Member) bool { return m.Name != "" && m.Name == name }
+	for _, facts := range logs {
+		i := slices.IndexFunc(facts, func(f Fact) bool {
+			if !f.At.After(after) {
+				return false
+			}
+			return f.Kind == Started || f.Kind == Viewed && !f.View.FromSST && !slices.ContainsFunc(f.View.Members, isNode)
+		})
+		if i >= 0 && (sign == nil || facts[i].At.Before(sign.At)) {
+			sign = &facts[i]
+		}
+	}
+	return sign
+}
+
+// CurrentView returns the last view of the server that runs where the log ends, or nil.
+func CurrentView(facts []Fact) *Membership {
+	for _, f := range slices.Backward(facts) {
+		if f.Kind == Viewed || f.Kind == Started || f.Kind == Ended {
+			return f.View
+		}
+	}
+	return nil
+}
+
+// Untouched returns where a server has last found its data, unless that may have changed since.
+func Untouched(facts []Fact) Position {
+	for _, f := range slices.Backward(facts) {
+		switch {
+		case f.Kind == Recovered, f.Kind == Loaded && f.Position.Known():
+			return f.Position
+		case f.Kind == Ready, f.Kind == Founding, f.Kind == Behind, f.Kind == Viewed && f.View.Primary:
+			return Position{}
+		}
+	}
+	return Position{}
+}
