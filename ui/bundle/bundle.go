@@ -55,6 +55,7 @@ type bundle struct {
 	earliest      time.Time               // of all snapshots; not that of the first if the clock was set back
 	troubles      []trouble               // the findings that hurt clients
 	watched       map[model.FindingID]int // where those of the last snapshot are in troubles
+	synced        sightings
 	account       timeline.Account
 	unreadLogs    []string
 	runs          []actions.PastRun
@@ -168,11 +169,12 @@ func (b *bundle) shownPast(yield func(*model.Snapshot) bool) {
 	}
 }
 
-// cover widens the period to the next snapshot, and notes where the recording begins and where its clock goes back.
+// cover widens the period to the next snapshot. It notes who serves, where the recording begins, and where its clock
+// goes back.
 func (b *bundle) cover(s *model.Snapshot) {
 	switch {
 	case b.last == nil:
-		b.From, b.firstSnapshot = cmp.Or(b.Since, s.At), s.At
+		b.From, b.firstSnapshot, b.synced = cmp.Or(b.Since, s.At), s.At, sightings{}
 		what := "the recording begins: " + verdict(s)
 		b.entries = append(b.entries, entry{at: s.At, level: s.Headline.Level, source: sourceSelf, what: what})
 	case s.At.Round(0).Before(b.last.At):
@@ -187,6 +189,7 @@ func (b *bundle) cover(s *model.Snapshot) {
 		b.From = s.At
 	}
 	b.To = latest(b.To, s.At)
+	b.synced.add(s, b.last)
 }
 
 // WithEventsAfter returns a copy of s with only the events numbered above last, and the highest number seen.

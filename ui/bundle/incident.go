@@ -54,6 +54,8 @@ type trouble struct {
 type deed struct {
 	at        time.Time
 	who, what string
+	// aboutSides is set for the choice of whose data is kept.
+	aboutSides bool
 }
 
 // stopsWrites has the rules that find that no write succeeds.
@@ -113,20 +115,32 @@ func (p *period) lastUntil(at time.Time) {
 	p.ended = at
 }
 
-// loggedTrouble ends an interruption without a logged end if the last snapshot shows that it is over.
+// loggedTrouble narrows what the logs leave open by what the recording has seen.
 func (b *bundle) loggedTrouble(i *timeline.Interruption) trouble {
 	t := trouble{period: period{earliest: i.Earliest, began: i.Began, ended: i.Ended}, fault: i.Fault, nodes: i.Nodes}
 	t.lost = i.Lost
 	if i.Cause != nil {
 		t.cause, t.grade, t.killed = i.Cause.Meaning, i.Cause.Grade(), i.Cause.ID == model.CauseKilled
 	}
-	if i.Ended.IsZero() {
-		isDown := func(n *model.Node) bool { return slices.Contains(i.Nodes, n.Name) && !n.Synced() }
-		apart := i.Fault == timeline.FaultSplit && len(b.last.Partings) > 0
-		t.ended, t.open = b.To, apart || slices.ContainsFunc(b.last.Nodes, isDown)
-		t.vagueEnd = !t.open
+	if !i.Earliest.IsZero() {
+		t.earliest = latest(i.Earliest, b.synced.lastUntil(i.Nodes, i.Began))
 	}
+	if !i.Ended.IsZero() {
+		return t
+	}
+	if back, seen := b.synced.backAfter(i.Nodes, i.Began); seen && !t.partsData() {
+		t.ended, t.vagueEnd = back, true
+		return t
+	}
+	isDown := func(n *model.Node) bool { return slices.Contains(i.Nodes, n.Name) && !n.Synced() }
+	apart := i.Fault == timeline.FaultSplit && len(b.last.Partings) > 0
+	t.ended, t.open = b.To, apart || slices.ContainsFunc(b.last.Nodes, isDown)
+	t.vagueEnd = !t.open
 	return t
+}
+
+func (t trouble) partsData() bool {
+	return t.fault == timeline.FaultSplit || t.fault == timeline.FaultFounded
 }
 
 // incidents joins the troubles that overlap, and gives each incident its actions and lost writes.
@@ -150,14 +164,38 @@ func (b *bundle) incidents() (all []incident) {
 	}
 	// An orderly stop of some nodes is maintenance.
 	all = slices.DeleteFunc(all, func(x incident) bool { return x.mainTrouble() == nil })
-	deeds, losses := b.deeds(), b.losses()
-	for i := range all {
-		x := &all[i]
-		x.deeds = slices.DeleteFunc(slices.Clone(deeds), func(d deed) bool { return !x.covers(d.at) })
-		x.deeds = slices.CompactFunc(x.deeds, func(a, b deed) bool { return a.who == b.who && a.what == b.what })
-		x.losses = slices.DeleteFunc(slices.Clone(losses), func(l model.LostWrites) bool { return !x.covers(l.At) })
+	for _, d := range b.deeds() {
+		if x := ownerOf(all, d.at, d.aboutSides); x != nil {
+			x.deeds = append(x.deeds, d)
+			x.deeds = slices.CompactFunc(x.deeds, func(a, b deed) bool { return a.who == b.who && a.what == b.what })
+		}
+	}
+	for _, l := range b.losses() {
+		if x := ownerOf(all, l.At, true); x != nil {
+			x.losses = append(x.losses, l)
+		}
 	}
 	return all
+}
+
+// ownerOf returns the one incident to which something at a moment belongs, or nil. A side may be chosen, and its writes
+// saved, long after the data has parted and during other trouble.
+func ownerOf(all []incident, at time.Time, aboutSides bool) (owner *incident) {
+	for i, x := range slices.Backward(all) {
+		if aboutSides && !x.began.After(at) && slices.ContainsFunc(x.troubles, trouble.partsData) {
+			return &all[i]
+		}
+	}
+	for i, x := range all {
+		from := cmp.Or(x.earliest, x.began).Add(-actionLead)
+		if at.After(from) && at.Before(x.ended.Add(incidentGap/2)) {
+			owner = &all[i]
+		}
+		if owner != nil && !at.After(x.ended) {
+			break
+		}
+	}
+	return owner
 }
 
 func (p *period) extend(next period) {
@@ -165,10 +203,6 @@ func (p *period) extend(next period) {
 		p.ended, p.vagueEnd = next.ended, next.vagueEnd
 	}
 	p.open = p.open || next.open
-}
-
-func (p *period) covers(at time.Time) bool {
-	return at.After(p.began.Add(-actionLead)) && at.Before(p.ended.Add(incidentGap/2))
 }
 
 // mainTrouble returns the split brain if there was one, or else the first trouble. Logs say more of causes than
@@ -208,7 +242,7 @@ func (b *bundle) deeds() (all []deed) {
 			runs = append(runs, slices.DeleteFunc(journal.Runs, func(r actions.PastRun) bool { return !r.Ended })...)
 		}
 		if g := note.GivenUp; g != nil && len(g.Nodes) > 0 {
-			all = append(all, deed{note.At, b.person(g.By), "Keep the data of " + strings.Join(g.Kept, ", ")})
+			all = append(all, deed{note.At, b.person(g.By), "Keep the data of " + strings.Join(g.Kept, ", "), true})
 		}
 	}
 	for i := range runs {
@@ -217,7 +251,7 @@ func (b *bundle) deeds() (all []deed) {
 		if r.Stage != actions.Done.String() {
 			what += " (not completed)"
 		}
-		all = append(all, deed{r.Began, b.person(r.User), what})
+		all = append(all, deed{at: r.Began, who: b.person(r.User), what: what})
 	}
 	for _, e := range b.account.Entries {
 		during := func(r actions.PastRun) bool { return e.At.After(r.Began.Add(-time.Second)) && e.At.Before(r.Last) }

@@ -121,3 +121,59 @@ func TestARecordedSplitBrainLeadsItsIncident(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+// recorded is an hour in which all nodes are Synced, but for db1 in some minutes.
+func recorded(downFrom, downUntil int) *bundle {
+	b := &bundle{}
+	for n := range 120 {
+		s := &model.Snapshot{At: minute(0).Add(time.Duration(n) * 30 * time.Second), Nodes: modeltest.Healthy(0)}
+		if n/2 >= downFrom && n/2 < downUntil {
+			s.Nodes[0].Link = model.LinkDown
+		}
+		b.cover(s)
+		b.last = s
+	}
+	return b
+}
+
+func stopOfWrites(from, until int) trouble {
+	return trouble{period: period{earliest: minute(from), began: minute(from), ended: minute(until)}}
+}
+
+func TestALogThatBreaksOffDoesNotBeginBeforeAnEarlierIncident(t *testing.T) {
+	b := recorded(30, 40)
+	b.troubles = []trouble{stopOfWrites(10, 12)}
+	b.account.Interruptions = []timeline.Interruption{
+		{Fault: timeline.FaultDied, Nodes: []string{"db1"}, Earliest: minute(1), Began: minute(39), Ended: minute(40)},
+	}
+	b.runs = []actions.PastRun{{Title: "first", Began: minute(11)}, {Title: "second", Began: minute(35)}}
+	got := b.incidents()
+	if len(got) != 2 || got[1].earliest.Before(minute(29)) || len(got[0].deeds) != 1 || len(got[1].deeds) != 1 {
+		t.Errorf("want two incidents with an action each, the second from minute 29 on, got %+v", got)
+	}
+}
+
+func TestAnIncidentWithoutALoggedEndDoesNotSwallowTheNext(t *testing.T) {
+	b := recorded(10, 12)
+	b.troubles = []trouble{stopOfWrites(30, 32)}
+	b.account.Interruptions = []timeline.Interruption{
+		{Fault: timeline.FaultDied, Nodes: []string{"db1"}, Earliest: minute(10), Began: minute(10)},
+	}
+	b.runs = []actions.PastRun{{Title: "kill", Began: minute(31)}}
+	if got := b.incidents(); len(got) != 2 || !got[0].ended.Equal(minute(12)) || len(got[0].deeds) != 0 {
+		t.Errorf("want the first over at minute 12, and without the action of the second, got %+v", got)
+	}
+}
+
+func TestASideThatIsChosenLaterBelongsToItsSplitBrain(t *testing.T) {
+	b := hourWith(timeline.FaultSplit)
+	b.troubles = []trouble{stopOfWrites(40, 45)}
+	b.notes = []hostnotes.Note{
+		{At: minute(41), GivenUp: &hostnotes.GivenUp{Nodes: [][]string{{"db1"}}}},
+		{Lost: &model.LostWrites{ID: "a", At: minute(42)}},
+	}
+	got := b.incidents()
+	if len(got) != 2 || len(got[0].deeds) != 1 || len(got[0].losses) != 1 || len(got[1].deeds)+len(got[1].losses) != 0 {
+		t.Errorf("got %+v", got)
+	}
+}
