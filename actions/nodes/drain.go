@@ -273,12 +273,22 @@ func verifyDrained(c *Case) (actions.Stage, string) {
 		open = ""
 	}
 	switch {
+	case actions.RejectsQueries(c.node) && c.awaitsReconnect():
+		return actions.Verifying, c.node.Name + " has not answered again yet."
 	case actions.RejectsQueries(c.node):
 		return actions.Done, c.node.Name + " rejects clients." + open
 	case !c.isPXC() && c.node.Status().State() == model.StateSynced:
 		return actions.Verifying, "wsrep_desync is ON, but the state is still Synced."
 	}
 	return actions.Done, "Health checks can see that " + c.node.Name + " wants no clients." + open
+}
+
+// awaitsReconnect reports whether the collector has yet to get over ALL_KILL, which ends its sessions too. Until then,
+// the next step would take the node for dead.
+func (c *Case) awaitsReconnect() bool {
+	const longest = 3 * time.Second
+	isBack := c.sentTo.Up() && c.sentTo.Sample.At.After(c.answeredAt)
+	return judge.Disconnects(c.node) && !isBack && c.At.Sub(c.answeredAt) < longest
 }
 
 // verifyNoticed gives health checks their time before the server closes.

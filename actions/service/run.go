@@ -133,36 +133,50 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	ctx, stop := watching(ctx, r, subject, step)
 	defer stop()
-	out := runStep(access.SharingAnswers(ctx), r, subject, step)
+	ctx = access.SharingAnswers(ctx)
+	w, refused := prepareStep(ctx, r, subject, step)
+	if lost := lossOf(ctx); lost != nil && w == nil {
+		return actions.Outcome{Stage: actions.Stopped, Code: CodeLostMeanwhile, Text: humanize.Join(notRun, lost.text)}
+	}
+	if w == nil {
+		return refused
+	}
+	out := w.runStep(ctx)
 	if lost := lossOf(ctx); lost != nil && out.Stage != actions.Done {
 		out.Stage, out.Code, out.Text = actions.NotYet, CodeLostMeanwhile, lost.result()
 	}
 	return out
 }
 
-func runStep(ctx context.Context, r *actions.Run, subject *hostSubject, step int) actions.Outcome {
-	row := subject.row
+// prepareStep returns the work, or else nil and why it is not to run.
+func prepareStep(ctx context.Context, r *actions.Run, subject *hostSubject, step int) (*hostWork, actions.Outcome) {
+	stopped := func(code, why string) (*hostWork, actions.Outcome) {
+		return nil, actions.Outcome{Stage: actions.Stopped, Code: code, Text: humanize.Join(notRun, why)}
+	}
 	if err := lock(ctx, r, subject); err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: humanize.Join(notRun, err.Error())}
+		return stopped(CodeLocked, err.Error())
 	}
 	c, err := awaitUnit(ctx, r, subject, step)
 	if errors.Is(err, context.Canceled) || ctx.Err() != nil {
-		return actions.Outcome{Stage: actions.Stopped, Text: "The step was not run, since it was cancelled while it " +
-			"waited."}
+		return stopped("", "It was cancelled while it waited.")
 	}
 	if err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: humanize.Join(notRun,
-			err.Error())}
+		return stopped(actions.CodeNodeGone, err.Error())
 	}
 	if p := c.plan(r.Runner.Options.Session, r.Plan, step); p.Refusal() != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: humanize.Join(notRun, p.Refusal())}
+		return stopped(p.RefusalCode(), p.Refusal())
 	}
 	if reason := c.changedOnHost(); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: humanize.Join(notRun,
-			reason)}
+		return stopped(actions.CodeChangedByOther, reason)
 	}
 	name, _ := c.hosts.Of(c.node)
-	w := &hostWork{hostCase: c, run: r, step: step, host: name, facts: c.facts()}
+	return &hostWork{hostCase: c, run: r, step: step, host: name, facts: c.facts()}, actions.Outcome{}
+}
+
+func (w *hostWork) runStep(ctx context.Context) actions.Outcome {
+	c, r, step := w.hostCase, w.run, w.step
+	subject := r.Plan.Subject.(*hostSubject)
+	row := subject.row
 	if row.endsServer() { // before it is closed to its clients, or held
 		if err := w.recheck(ctx); err != nil {
 			return w.outcome(err)
@@ -170,7 +184,7 @@ func runStep(ctx context.Context, r *actions.Run, subject *hostSubject, step int
 	}
 	subject.begin(r.Runner.Options.Clock(), row.tasks[step].joins && groupBeside(c.Snapshot, c.node.ID) == groupServes)
 	r.Runner.TrackReadings(subject.order.Node, subject)
-	err = w.runTask(ctx, &row.tasks[step])
+	err := w.runTask(ctx, &row.tasks[step])
 	out := w.outcome(err)
 	if row.tasks[step].verify == nil {
 		out.Stage, out.Text = actions.Done, w.result
@@ -353,7 +367,8 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		select {
 		case <-news:
 		case <-ctx.Done():
-			r.SettleAs(step, CodeLostMeanwhile, lossOf(ctx).result())
+			lost := cmp.Or(lossOf(ctx), &lossError{text: "The step was interrupted."})
+			r.SettleAs(step, CodeLostMeanwhile, lost.result())
 			return
 		case <-r.Stopping():
 			r.Settle(step, actions.NotYet, "The step was cancelled, but it may continue on the host. "+text)

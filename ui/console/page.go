@@ -2,6 +2,7 @@ package console
 
 import (
 	"strings"
+	"unicode"
 
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
@@ -110,6 +111,12 @@ func (p *Page) Command(label *draw.Line, st draw.Style, text string) *Page {
 		commands = []humanize.Command{{To: len(text), Shell: commands[0].Shell}}
 	}
 	return p.verbatim(label, st, text, commands)
+}
+
+// ByHand is Command for a line that a person is to run: SQL, which begins in capitals, or else one for a shell.
+func (p *Page) ByHand(label *draw.Line, st draw.Style, line string) *Page {
+	isSQL := strings.IndexFunc(line, unicode.IsUpper) == 0
+	return p.verbatim(label, st, line, []humanize.Command{{To: len(line), Shell: !isSQL}})
 }
 
 func (p *Page) verbatim(label *draw.Line, st draw.Style, text string, commands []humanize.Command) *Page {

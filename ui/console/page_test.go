@@ -1,6 +1,8 @@
 package console
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,6 +21,19 @@ func TestLongVariablesDoNotSqueezeTheValuesOfTheEvidence(t *testing.T) {
 		text := strings.Join(e.FindingPage(width, false).Evidence(f.Evidence).Lines(), "\n")
 		if !strings.Contains(text, uuid) || !strings.Contains(text, variable) {
 			t.Fatalf("something is split or cut at a width of %d:\n%s", width, text)
+		}
+	}
+}
+
+func TestALineToRunByHandCanBePastedFromANarrowScreen(t *testing.T) {
+	const line = "cd /var/lib/mysql.galeratop-20270109-211500.clone && { mariadb-admin --no-defaults -S socket " +
+		"shutdown; cd ..; } && rm -r /var/lib/mysql.galeratop-20270109-211500.clone"
+	e := &Env{Kit: draw.Kit{St: &draw.Styles{}, G: draw.Unicode}}
+	for width := 70; width <= 120; width++ {
+		shown := strings.Join(e.PlanPage(width, false).ByHand(e.Line(5), e.St.Text, line).Lines(), "\n")
+		pasted := regexp.MustCompile(`\\ *\n`).ReplaceAllString(shown, "")
+		if strings.Contains(pasted, "\n") || !slices.Equal(strings.Fields(pasted), strings.Fields(line)) {
+			t.Errorf("at %d columns a shell gets:\n%s", width, pasted)
 		}
 	}
 }

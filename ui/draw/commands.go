@@ -33,7 +33,8 @@ func WrapCommands(text string, commands []humanize.Command, width int) []string 
 	for i, line := range lines {
 		end += len(line)
 		goesOn := func(c humanize.Command) bool { return c.Shell && c.From < end && end < c.To }
-		if slices.ContainsFunc(commands, goesOn) && strings.HasSuffix(line, " ") {
+		betweenWords := strings.HasSuffix(line, " ") || strings.HasPrefix(text[end:], " ")
+		if slices.ContainsFunc(commands, goesOn) && betweenWords {
 			lines[i] += continued
 		}
 	}

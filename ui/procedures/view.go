@@ -214,7 +214,7 @@ func (w *Walkthrough) byHand(e *console.Env, p *console.Page, commands []steps.M
 			w.markedLine, mark = p.Height(), e.G.To
 		}
 		p.Verbatim(e.Mark(e.St.Key, mark), e.St.Accent, "on "+c.Node).
-			Command(e.Line(5), e.St.Text, c.Line).Item(e.Line(5), e.St.Dim, c.Why)
+			ByHand(e.Line(5), e.St.Text, c.Line).Item(e.Line(5), e.St.Dim, c.Why)
 	}
 }
 

@@ -206,8 +206,12 @@ func onlyLosersLeft(f *Facts, contenders Members) *Conflict {
 			c.Sides = append(c.Sides, Members{n})
 		}
 	}
-	if c.Sides == nil {
+	switch len(c.Sides) {
+	case 0:
 		return nil
+	case 1:
+		c.Title = "Do you keep the data of " + c.Sides[0].names() + " after all? It was given up, but no other is left"
+		c.Advice = "If another node's data or a backup can still be had, restore that first."
 	}
 	return c
 }

@@ -334,7 +334,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	}
 	labtest.AllSynced(t, c)
 	labtest.Checksums(t, c, "founded.t")
-	askedForSide := strings.Contains(p.Text(), "Type db1 or db2 or db3;")
+	askedForSide := strings.Contains(p.Text(), "Type db1 or db2 or only db3;")
 	if got := three.Transfer(); got != "SST" || !askedForSide || len(p.Steps) != 1 {
 		t.Errorf("db3 rejoined by %q after %q\n%s", got, p.Steps, p.Text())
 	}
