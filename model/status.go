@@ -56,7 +56,8 @@ type Status struct {
 	ApplierThreads   Num    `json:"wsrep_applier_thread_count"` // MariaDB
 	WsrepThreads     Num    `json:"wsrep_thread_count"`
 	ProtocolVersion  Num    `json:"wsrep_protocol_version"`
-	GroupProtocol    Num    `json:"wsrep_protocol_gcs,omitzero"` // the group's, not the node's highest
+	GroupProtocol    Num    `json:"wsrep_protocol_gcs,omitzero"`         // the group's, not the node's highest
+	ServerProtocol   Num    `json:"wsrep_protocol_application,omitzero"` // likewise
 	ProviderVersion  string `json:"wsrep_provider_version"`
 	ISTStatus        string `json:"wsrep_ist_receive_status"` // PXC
 
@@ -121,6 +122,7 @@ var StatusVariables = []StatusVariable{
 	{"wsrep_open_transactions", num(func(s *Status) *Num { return &s.OpenTransactions })},
 	{"wsrep_applier_thread_count", num(func(s *Status) *Num { return &s.ApplierThreads })},
 	{"wsrep_thread_count", num(func(s *Status) *Num { return &s.WsrepThreads })},
+	{"wsrep_protocol_application", num(func(s *Status) *Num { return &s.ServerProtocol })},
 	{"wsrep_protocol_gcs", num(func(s *Status) *Num { return &s.GroupProtocol })},
 	{"wsrep_protocol_version", num(func(s *Status) *Num { return &s.ProtocolVersion })},
 	{"wsrep_provider_version", text(func(s *Status) *string { return &s.ProviderVersion })},

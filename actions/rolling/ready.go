@@ -89,7 +89,7 @@ func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
 	return out
 }
 
-// rejoins returns the failed check if the node's Galera library would be too old to rejoin after its turn.
+// rejoins returns the failed check if the node's server or library would be too old to rejoin after its turn.
 func (t *progress) rejoins(n *model.Node) []actions.Check {
 	lost := galera.RejoinWarning(t.Snapshot, n.ID)
 	if lost == "" || t.order.Upgrade || t.order.Index != nil {

@@ -31,7 +31,9 @@ var (
 	curedByForcedSST = []string{model.CauseCorrupt, model.CauseRows, "gcache", "tc-log", "same-uuid"}
 	foundNobody      = []string{model.CauseAlone, "unresolved"}
 	// A bootstrap needs no other node.
-	groupCauses = slices.Concat(foundNobody, []string{model.CauseAhead, model.CauseOutvoted, model.CauseConflict, "provider-version"})
+	groupCauses = slices.Concat(foundNobody, []string{
+		model.CauseAhead, model.CauseOutvoted, model.CauseConflict, "provider-version", "server-protocol",
+	})
 )
 
 // ownGuard matches the ExecStartPre that the manual recommends.

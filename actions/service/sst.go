@@ -79,6 +79,7 @@ func isPlain(r *inventory.Reading) bool {
 		return false
 	}
 	t := r.Start.Around.Transfer
-	tls := cmp.Or(t.Value.Options["tcert"], t.Value.Options["ssl_cert"], t.Value.Options["ssl_mode"])
+	is := t.Value.Options
+	tls := cmp.Or(is["tcert"], is["ssl_cert"], is["ssl_ca"], is["ssl_server_cert"], is["ssl_mode"])
 	return t.Known() && t.Value.Programs.Known() && tls == ""
 }

@@ -56,6 +56,11 @@ var groupCauses = []Cause{
 		Traces: anywhere("Group requested repl_proto_ver: 127"),
 	},
 	{
+		ID: "server-protocol", Meaning: "its server is too old for the cluster",
+		Cure:   "Upgrade the server to the latest release of its series. A newer Galera library does not help.",
+		Traces: anywhere("Group requested appl_proto_ver"),
+	},
+	{
 		ID: "provider-version", Meaning: "its Galera library is too old for the cluster",
 		Cure:   "Upgrade the server and the Galera library to the versions of the other nodes.",
 		Traces: anywhere("max supported by this node", "unrecognized gmcast protocol version"),

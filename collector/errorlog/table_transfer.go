@@ -72,6 +72,12 @@ var transferCauses = []Cause{
 		Traces: anywhere("Failed to open IST listener"),
 	},
 	{
+		ID: "sst-stunnel", Side: JoinerDonor, Meaning: "rsync is to encrypt, and stunnel is missing",
+		Cure: "Install stunnel on every node. Or set ssl-mode=DISABLED under [sst] on all, " +
+			"which leaves transfers unencrypted.",
+		Traces: anywhere("'stunnel' binary was not found"),
+	},
+	{
 		ID: model.CauseProgram, Side: JoinerDonor, Meaning: "a program that the SST needs is missing",
 		Cure: "Install the program that the line names, on every node.",
 		Traces: slices.Concat(

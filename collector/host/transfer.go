@@ -25,8 +25,10 @@ type Transfer struct {
 }
 
 var transferOptions = []string{
-	"basedir", "bind_address", "compressor", "decompressor", "encrypt", "ssl_cert", "ssl_mode", "streamfmt", "tcert", "transferfmt",
-	"wsrep_sst_receive_address",
+	"basedir", "bind_address", "compressor", "decompressor", "encrypt", "ssl_mode", "streamfmt", "transferfmt",
+	"wsrep_sst_receive_address", "tca", "tcapath", "tcert", "tkey", "ssl_ca", "ssl_capath", "ssl_cert", "ssl_key",
+	"ssl_server_ca", "ssl_server_capath", "ssl_server_cert", "ssl_server_key",
+	"ssl_client_ca", "ssl_client_capath", "ssl_client_cert", "ssl_client_key",
 }
 
 // ProgramDirs are the directories that the scripts add to their PATH.

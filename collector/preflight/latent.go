@@ -10,10 +10,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
+const noRejoin = "would not rejoin after a restart: "
+
 // Latent returns what would fail the next start of a member that works now, or its next SST in either role. It needs
 // only Options, Provider and Around, with the node itself as the one donor.
 func Latent(f *Facts) (all []model.StartFault) {
-	const start = "would not rejoin after a restart: "
 	self := &f.Around.Donors[0]
 	for _, p := range model.Peers(f.Options.Value.Values["wsrep_cluster_address"], model.GroupPort) {
 		if !self.IsPeer(p) || self.Status().ClusterSize.V == 1 {
@@ -22,18 +23,18 @@ func Latent(f *Facts) (all []model.StartFault) {
 	}
 	c := newAnalysis(f)
 	if v := badOptions(c); v != nil {
-		return []model.StartFault{{Text: start + v.Text, Do: v.Do}}
+		return []model.StartFault{{Text: noRejoin + v.Text, Do: v.Do}}
 	}
 	if c.option("wsrep_cluster_address") == "" || unclearOptions(c) != nil {
 		return nil
 	}
 	for _, rule := range []func(*analysis) *Verdict{switchedOff, noProvider, badAddress, otherName} {
 		if v := rule(c); v != nil && v.Kind != Unknown && all == nil {
-			all = append(all, model.StartFault{Text: start + v.Text, Do: v.Do})
+			all = append(all, model.StartFault{Text: noRejoin + v.Text, Do: v.Do})
 		}
 	}
 	for _, f := range slices.Concat(c.malformedProviderOptions(), c.misspelledOptions(self), c.missingScript()) {
-		all = append(all, model.StartFault{Text: start + f.Text, Do: []string{f.Cure}})
+		all = append(all, model.StartFault{Text: noRejoin + f.Text, Do: []string{f.Cure}})
 	}
 	const forced = "innodb_force_recovery"
 	if model.ParseNum(c.option(forced)).V > 0 && model.ParseNum(self.Setting(forced)).V == 0 {
@@ -48,10 +49,13 @@ func Latent(f *Facts) (all []model.StartFault) {
 func (c *analysis) latentInTransfer(self *Donor) (all []model.StartFault) {
 	lacks := c.ownTransferLacks()
 	if c.option("wsrep_sst_method") == "mariabackup" {
-		lacks = append(lacks, accountLack(self))
+		lacks = append(lacks, accountLack(self).forSST())
 	}
 	for _, l := range lacks {
-		if l.weight == fatal || l.weight == doubtful && l.reason == "sst-account" {
+		switch {
+		case l.weight == fatal && !l.sstOnly:
+			all = append(all, model.StartFault{Text: noRejoin + l.text, Do: []string{l.do}})
+		case l.weight == fatal, l.weight == doubtful && l.reason == "sst-account":
 			all = append(all, model.StartFault{Text: "would fail in an SST: " + l.text, Do: []string{l.do}})
 		}
 	}

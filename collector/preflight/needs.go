@@ -158,7 +158,7 @@ func (c *analysis) downgradeLacks() []lack {
 	return []lack{l}
 }
 
-// protocolLacks compares the installed library with the group's.
+// protocolLacks compares the installed server and its library with the group's.
 func (c *analysis) protocolLacks() []lack {
 	if c.Snapshot == nil {
 		return nil
@@ -179,6 +179,9 @@ func (c *analysis) protocolLacks() []lack {
 		l.reason, l.weight = "library-maybe-too-old", doubtful
 	case galera.NotCompared:
 		l = notChecked("whether its Galera library is new enough", found.Text)
+	}
+	if found.OfServer {
+		l.reason, l.do = "server-too-old", "Upgrade the server to the latest release of its series first."
 	}
 	return []lack{l}
 }

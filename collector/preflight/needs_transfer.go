@@ -42,7 +42,8 @@ func (c *analysis) ownTransferLacks() []lack {
 	case !own.Known():
 		return append(out, notChecked("its programs and options for a state transfer", own.Unknown))
 	}
-	return append(out, c.ofScript(programLacks("this host", &own.Value, c.programs(&own.Value, "decompressor")))...)
+	missing := programLacks("this host", &own.Value, c.programs(&own.Value, "decompressor"))
+	return slices.Concat(out, c.ofScript(missing), c.encryptionLacks(c.ownEnd()))
 }
 
 // programs returns what the script runs on one side, each with its alternatives. filter is that side's option.
@@ -53,9 +54,6 @@ func (c *analysis) programs(t *host.Transfer, filter string) [][]string {
 		out = append(out, []string{"ss", "lsof", "sockstat", "selinuxenabled"}) // the joiner waits for its port with one of them
 	}
 	if usesRsync(method) {
-		if mariadb && encrypts(t) {
-			out = append(out, []string{"stunnel"})
-		}
 		return append(out, []string{"rsync"})
 	}
 	if method == "mariabackup" {
@@ -90,17 +88,13 @@ func programLacks(where string, t *host.Transfer, needed [][]string) []lack {
 			missing = append(missing, choice[0])
 		}
 	}
-	switch certified := cmp.Or(t.Options["tcert"], t.Options["ssl_cert"]) != ""; {
-	case missing != nil:
-		return []lack{{
-			reason: "program-missing", weight: fatal, do: "Install " + humanize.And(missing) + " on " + where + ".",
-			text: "the state transfer needs " + humanize.And(missing) + ", which " + where + " does not have",
-		}}
-	case certified && t.Options["ssl_mode"] == "" && usesRsync(strings.TrimPrefix(needed[0][0], "wsrep_sst_")) &&
-		!slices.Contains(t.Programs.Value, "stunnel"):
-		return []lack{notChecked("whether rsync needs stunnel on "+where, "with a certificate and no ssl-mode in [sst], newer scripts do")}
+	if missing == nil {
+		return nil
 	}
-	return nil
+	return []lack{{
+		reason: "program-missing", weight: fatal, do: "Install " + humanize.And(missing) + " on " + where + ".",
+		text: "the state transfer needs " + humanize.And(missing) + ", which " + where + " does not have",
+	}}
 }
 
 // compressors are programs whose output no archiver reads as it is. Some of them read each other's.

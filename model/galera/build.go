@@ -114,6 +114,18 @@ func (b Build) lacksGroupProtocol(member *model.Node) bool {
 	return listed && b.Flavour != model.FlavourPXC && used.Known && used.V > own
 }
 
+// serverProtocol returns the highest protocol of the server itself, which Galera calls the application's; 0 if unknown.
+func (b Build) serverProtocol() int64 {
+	const firstWithGalera4 = 100402
+	switch {
+	case b.Flavour != model.FlavourMariaDB || b.Release < firstWithGalera4:
+		return 0
+	case serverProtocol5.have(b.Release):
+		return 5
+	}
+	return 4
+}
+
 // olderThan reports whether both use the same fork of the library, and b an older release of it.
 func (b Build) olderThan(o Build) bool {
 	return b.comparableTo(o) && b.Flavour != model.FlavourPXC && b.Library.Compare(o.Library) < 0

@@ -24,7 +24,11 @@ const (
 type Comparison struct {
 	Kind Compatibility
 	Text string // without a full stop
+	// OfServer is set if the server's own protocol is at fault, and not one of its library.
+	OfServer bool
 }
+
+func (k Compatibility) because(text string) Comparison { return Comparison{Kind: k, Text: text} }
 
 // CompareBuild checks whether a node running b could join the rest of the Primary Component. A group uses the highest
 // protocol versions that all members support and never downgrades; a joiner that lacks them aborts (galera
@@ -32,27 +36,55 @@ type Comparison struct {
 func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 	rest, hidden := otherMembers(s, node)
 	if len(rest) == 0 {
-		return Comparison{NotCompared, "no other node is Primary"}
+		return NotCompared.because("no other node is Primary")
 	}
+	library := compareLibrary(b, rest, hidden)
+	if server := compareServer(b, rest, hidden); server.Kind > max(library.Kind, Compatible) {
+		return server
+	}
+	return library
+}
+
+// compareServer looks only for a lack. A later series can have it too: 11.4.13 is older in this than 10.11.20.
+func compareServer(b Build, rest []*model.Node, hidden bool) Comparison {
+	own := b.serverProtocol()
+	inUse := func(n *model.Node) bool { return n.Status().ServerProtocol.V > own }
+	holdsBack := func(n *model.Node) bool { return BuildOf(n).serverProtocol() <= own }
+	isUsed := slices.ContainsFunc(rest, inUse)
+	if own == 0 || !isUsed && slices.ContainsFunc(rest, holdsBack) {
+		return Comparison{Kind: Compatible}
+	}
+	older := fmt.Sprintf("MariaDB %s lacks the server protocol of %s", b.Release,
+		byNodes(rest, func(other Build) string { return other.Release.String() }))
+	if hidden && !isUsed {
+		return Comparison{MaybeIncompatible, older + "; whether the group uses it depends on unseen members", true}
+	}
+	return Comparison{Incompatible, older + ": the group uses it without this node, which then aborts when it joins", true}
+}
+
+func compareLibrary(b Build, rest []*model.Node, hidden bool) Comparison {
 	if !b.identified() {
-		return Comparison{NotCompared, "its version is unknown; the others have " + buildsOf(rest)}
+		return NotCompared.because("its version is unknown; the others have " + buildsOf(rest))
 	}
 	covers := func(n *model.Node) bool { return b.covers(BuildOf(n)) }
 	lacks := func(n *model.Node) bool { return b.lacks(BuildOf(n)) }
 	older := fmt.Sprintf("%s is older than %s", b, buildsOf(rest))
 	switch i := slices.IndexFunc(rest, covers); {
 	case i >= 0:
-		return Comparison{Compatible, fmt.Sprintf("%s supports every protocol of %s, with %s", b, rest[i].Name, BuildOf(rest[i]))}
+		return Compatible.because(
+			fmt.Sprintf("%s supports every protocol of %s, with %s", b, rest[i].Name, BuildOf(rest[i])))
 	case slices.ContainsFunc(rest, b.lacksGroupProtocol):
-		return Comparison{Incompatible, older + ": the group uses a newer protocol, and a server that lacks it aborts"}
+		return Incompatible.because(older + ": the group uses a newer protocol, and a server that lacks it aborts")
 	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) && !b.olderThan(BuildOf(n)) }):
-		return Comparison{NotCompared, fmt.Sprintf("the protocols of %s cannot be compared with %s", b, buildsOf(rest))}
+		return NotCompared.because(fmt.Sprintf("the protocols of %s cannot be compared with %s", b, buildsOf(rest)))
 	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) }):
-		return Comparison{MaybeIncompatible, older + "; it is not known whether they have the same protocols"}
+		return MaybeIncompatible.because(older + "; it is not known whether they have the same protocols")
 	case hidden:
-		return Comparison{MaybeIncompatible, older + "; whether the group uses newer protocols also depends on members that do not answer"}
+		return MaybeIncompatible.because(older +
+			"; whether the group uses newer protocols also depends on members that do not answer")
 	}
-	return Comparison{Incompatible, older + ": the group uses newer protocols without it, and a server that lacks them aborts when it joins"}
+	return Incompatible.because(older +
+		": the group uses newer protocols without it, and a server that lacks them aborts when it joins")
 }
 
 // otherMembers returns the reachable members of the only Primary Component except node; hidden is true if there are
@@ -80,10 +112,12 @@ func otherMembers(s *model.Snapshot, node string) (rest []*model.Node, hidden bo
 }
 
 // buildsOf names the builds of nodes, each with its nodes.
-func buildsOf(nodes []*model.Node) string {
+func buildsOf(nodes []*model.Node) string { return byNodes(nodes, Build.String) }
+
+func byNodes(nodes []*model.Node, name func(Build) string) string {
 	var builds lists.Groups[string, string]
 	for _, n := range nodes {
-		builds.Add(BuildOf(n).String(), n.Name)
+		builds.Add(name(BuildOf(n)), n.Name)
 	}
 	words := make([]string, len(builds.Keys))
 	for i, build := range builds.Keys {

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/rule"
+	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/headroom"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -134,7 +135,7 @@ func findUnwritable(v *rule.View) (out []model.Finding) {
 
 func findLatentFaults(v *rule.View) (out []model.Finding) {
 	for _, n := range v.Nodes {
-		faults := n.Found.StartFaults
+		faults := slices.Concat(n.Found.StartFaults, outdated(v.Snapshot, n))
 		if len(faults) == 0 || !n.Up() {
 			continue
 		}
@@ -148,6 +149,18 @@ func findLatentFaults(v *rule.View) (out []model.Finding) {
 		out = append(out, f)
 	}
 	return out
+}
+
+// outdated is for the last node with an old protocol, which the group drops when that node leaves.
+func outdated(s *model.Snapshot, n *model.Node) []model.StartFault {
+	found := galera.CompareBuild(s, n.ID, galera.BuildOf(n))
+	if !n.InGroup() || found.Kind != galera.Incompatible {
+		return nil
+	}
+	return []model.StartFault{{
+		Text: "would not rejoin without an upgrade",
+		Do:   []string{"Upgrade " + n.Name + " before it is restarted. " + humanize.Sentence(found.Text)},
+	}}
 }
 
 func findTimeZones(v *rule.View) []model.Finding {

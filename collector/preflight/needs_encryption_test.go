@@ -1,0 +1,62 @@
+package preflight
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+func allSST(pairs ...string) change {
+	return func(f *Facts) {
+		for i := 0; i < len(pairs); i += 2 {
+			ownSST(pairs[i], pairs[i+1])(f)
+			donorsSST(pairs[i], pairs[i+1])(f)
+		}
+	}
+}
+
+func installed(r model.Release) change { return func(f *Facts) { f.Around.Build.Release = r } }
+
+func donorsRun(r model.Release) change {
+	return donors(func(d *Donor) { d.Sample.Server.Release = r })
+}
+
+func TestAJoinNeedsWhatTheScriptsEncryptWith(t *testing.T) {
+	rsync, forClients := option("wsrep_sst_method", "rsync"), allSST("ssl_cert", "/c.pem", "ssl_key", "/k.pem")
+	stunnel := func(f *Facts) {
+		f.Around.Transfer.Value.Programs.Value = append(f.Around.Transfer.Value.Programs.Value, "stunnel")
+	}
+	theirs := donors(func(d *Donor) {
+		d.Transfer.Value.Programs.Value = append(d.Transfer.Value.Programs.Value, "stunnel")
+	})
+	old, oldDonors := installed(101118), donorsRun(101118)
+	checkNeedCases(t, []needCase{
+		{"the clients' certificate", []change{rsync, forClients}, Fails, "program-missing"},
+		{"an authority alone", []change{rsync, allSST("ssl_ca", "/a.pem")}, Fails, "program-missing"},
+		{"a certificate without a key", []change{rsync, allSST("ssl_cert", "/c.pem")}, JoinIST, "forecast"},
+		{"old names hide it", []change{rsync, forClients, allSST("tkey", "/k.pem")}, JoinIST, "forecast"},
+		{"switched off", []change{rsync, forClients, allSST("ssl_mode", "disabled")}, JoinIST, "forecast"},
+		{"stunnel everywhere", []change{rsync, forClients, stunnel, theirs}, JoinIST, "forecast"},
+		{"stunnel only here", []change{rsync, forClients, stunnel}, Fails, "program-missing"},
+		{"older scripts go on", []change{rsync, forClients, old, oldDonors}, JoinIST, "forecast"},
+		{"in clear text", []change{rsync, forClients, stunnel, oldDonors}, Fails, "sst-options-differ"},
+		{"after an upgrade", []change{rsync, forClients, installed(0), oldDonors}, Fails, "program-missing"},
+		{"off on one side", []change{rsync, forClients, theirs, ownSST("ssl_mode", "DISABLED")}, Fails, "sst-options-differ"},
+		{"nothing to verify with", []change{rsync, forClients, allSST("ssl_mode", "VERIFY_CA")}, Fails, "sst-encryption"},
+		{"a client's mode", []change{allSST("ssl_mode", "PREFERRED")}, Fails, "sst-encryption"},
+		{"mariabackup ignores it", []change{forClients}, JoinIST, "forecast"},
+		{"but needs it if told", []change{allSST("ssl_mode", "REQUIRED")}, Fails, "sst-encryption"},
+	})
+}
+
+func TestAJoinNeedsTheServerProtocolOfTheGroup(t *testing.T) {
+	speaks5 := donors(func(d *Donor) { d.Sample.Status.ServerProtocol = model.N(5) })
+	oneOld := func(f *Facts) { f.Snapshot.Nodes[0].Sample.Server.Release = 101119 }
+	checkNeedCases(t, []needCase{
+		{"the last old one", []change{donorsRun(101120)}, Fails, "server-too-old"},
+		{"a later series without it", []change{donorsRun(101120), installed(110413)}, Fails, "server-too-old"},
+		{"a later series with it", []change{donorsRun(101120), installed(110414)}, JoinIST, "forecast"},
+		{"another holds the group back", []change{donorsRun(101120), oneOld}, JoinIST, "forecast"},
+		{"a vendor's build with it", []change{speaks5}, Fails, "server-too-old"},
+	})
+}
