@@ -122,8 +122,9 @@ const columnSum = "CRC32(CONCAT_WS(' ', ORDINAL_POSITION, COLUMN_NAME, COLUMN_TY
 func (c *catalog) readTables(ctx context.Context, schema string, tables []string, all map[writeset.Name]*Definition) {
 	nameOf := func(r db.Row) writeset.Name { return writeset.Name{Schema: schema, Table: strings.Clone(r.Raw(0))} }
 	sums := map[writeset.Name]int64{}
-	const columns = "SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME, EXTRA, IS_NULLABLE = 'YES', "
-	c.each(ctx, columns+columnSum+from("COLUMNS", schema, tables...)+" ORDER BY ORDINAL_POSITION", func(r db.Row) {
+	const columns = "SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME, EXTRA, IS_NULLABLE = 'YES', " +
+		columnSum + ", COLLATION_NAME"
+	c.each(ctx, columns+from("COLUMNS", schema, tables...)+" ORDER BY ORDINAL_POSITION", func(r db.Row) {
 		name := nameOf(r)
 		if all[name] == nil {
 			all[name] = &Definition{Name: name}
@@ -131,7 +132,7 @@ func (c *catalog) readTables(ctx context.Context, schema string, tables []string
 		d := all[name]
 		d.Columns = append(d.Columns, &Column{
 			Name: strings.Clone(r.Raw(1)), Type: r.Text(2, 0), Charset: r.Text(3, 0), Extra: r.Text(4, 0),
-			Nullable: r.Num(5).V == 1, index: len(d.Columns),
+			Nullable: r.Num(5).V == 1, Collation: r.Text(7, 0), index: len(d.Columns),
 		})
 		sums[name] += r.Num(6).V
 		d.Fingerprint = strconv.FormatInt(sums[name], 10)

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	tables "github.com/galeratop/galeratop/collector/catalog"
 	"github.com/galeratop/galeratop/collector/writeset"
 	"github.com/galeratop/galeratop/internal/lazy"
+	"github.com/galeratop/galeratop/model/ddl"
 )
 
 // Definition is what row events do not say of a table.
@@ -35,12 +37,13 @@ type ForeignKey struct {
 
 // Column is one of a table.
 type Column struct {
-	Name     string `json:"name"`
-	Type     string `json:"type"` // as in "int(10) unsigned"
-	Charset  string `json:"charset,omitempty"`
-	Extra    string `json:"extra,omitempty"`
-	Nullable bool   `json:"nullable,omitempty"`
-	Cascades bool   `json:"cascades,omitempty"` // a change of it changes other rows
+	Name      string `json:"name"`
+	Type      string `json:"type"` // as in "int(10) unsigned"
+	Charset   string `json:"charset,omitempty"`
+	Collation string `json:"collation,omitempty"`
+	Extra     string `json:"extra,omitempty"`
+	Nullable  bool   `json:"nullable,omitempty"`
+	Cascades  bool   `json:"cascades,omitempty"` // a change of it changes other rows
 	// Members are those of an ENUM or a SET, if Type has question marks in place of some characters.
 	Members []string `json:"members,omitempty"`
 
@@ -88,6 +91,13 @@ func (d *Definition) prepare() {
 			c.class = writeset.String
 		}
 	}
+}
+
+// fires reports whether an operation runs a trigger. Each of Triggers is as the server has it, and may name several.
+func (d *Definition) fires(op writeset.Operation) bool {
+	return slices.ContainsFunc(d.Triggers, func(events writeset.Operation) bool {
+		return slices.Contains(tables.EventsOf(string(events)), ddl.Kind(op))
+	})
 }
 
 func (c *Column) String() string { return c.table.Table + "." + c.Name }

@@ -136,7 +136,7 @@ func (s *Study) tableCause(r *row) cause {
 		return because(Unsupported, "% has a compressed column, or binlog_row_image was not FULL")
 	case r.size() > largestRow:
 		return because(Unsupported, "a row of % is too large for one statement")
-	case slices.Contains(d.Triggers, r.change.Operation):
+	case d.fires(r.change.Operation):
 		return because(Trigger, "a trigger on % would run a second time")
 	case r.cascades() && !s.lost.hasMade(r):
 		return because(Cascade, "a foreign key to % would also change rows of the kept side")

@@ -31,8 +31,8 @@ type side struct {
 	spare   *mention // for row.mentions, which else makes garbage for each row
 }
 
-// key stands for a value of a unique key, on both sides. Values that a collation may take for equal are one key, as far
-// as case and padding go. Keys are numbered from 0, so that a list can do the work of a map.
+// key stands for a value of a unique key, on both sides. Values that a collation may take for equal are one key.
+// Keys are numbered from 0, so that a list can do the work of a map.
 type key int32
 
 // keyNumbers gives out the keys.
@@ -79,7 +79,7 @@ func (r *row) columnsOfKey(k key) []int { return r.table.Keys[r.entry.side.numbe
 // parentKeys returns the keys of several columns to which the change makes the row refer, if a side has used them.
 func (r *row) parentKeys() (keys []key) {
 	for _, ref := range r.table.compound {
-		value, complete := r.valueOf(r.After, ref.columns...)
+		value, complete := r.keyValueOf(r.After, ref.columns...)
 		k, used := r.entry.side.numbers.byValue[ref.parent][value]
 		if complete && used && slices.ContainsFunc(ref.columns, r.sets) {
 			keys = append(keys, k)
@@ -111,7 +111,7 @@ func (s *side) add(r *row) {
 func (s *side) addKeys(r *row, in image) stretch {
 	from := small(len(s.keys))
 	for index := range small(len(r.table.Keys)) {
-		if value, complete := r.valueOf(in, r.table.Keys[index]...); complete {
+		if value, complete := r.keyValueOf(in, r.table.Keys[index]...); complete {
 			s.keys = append(s.keys, s.numbers.of(tableKey{r.table, index}, value))
 		}
 	}

@@ -174,9 +174,9 @@ func (s *script) makeGuards() (statements []string) {
 		if s.guards[u] == "" && s.pieceOf[r.entry.index].blamed == nil {
 			s.guards[u] = fmt.Sprint("@same_", len(s.guards)+1)
 			statements = append(statements, fmt.Sprintf(
-				"SET %s = (SELECT SUM(%s)\n   %s) = %s\n    AND NOT EXISTS (SELECT 1%s AND EVENT_MANIPULATION = %s)",
+				"SET %s = (SELECT SUM(%s)\n   %s) = %s\n    AND NOT EXISTS (SELECT 1%s AND EVENT_MANIPULATION LIKE %s)",
 				s.guards[u], columnSum, from("COLUMNS", d.Schema, d.Table), quote.Literal(d.Fingerprint),
-				from("TRIGGERS", d.Schema, d.Table), quote.Literal(string(u.operation))))
+				from("TRIGGERS", d.Schema, d.Table), quote.Literal("%"+string(u.operation)+"%")))
 		}
 	}
 	return statements

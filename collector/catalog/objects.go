@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/db"
@@ -19,7 +20,19 @@ type Program struct {
 
 	// Of a trigger:
 	Table string
-	Fires ddl.Kind
+	Fires []ddl.Kind
+}
+
+// EventsOf reads EVENT_MANIPULATION, which has several since MariaDB 12. A word that is not known stands for all.
+func EventsOf(manipulation string) (fires []ddl.Kind) {
+	all := []ddl.Kind{ddl.Insert, ddl.Update, ddl.Delete}
+	for word := range strings.SplitSeq(strings.ToLower(manipulation), ",") {
+		if !slices.Contains(all, ddl.Kind(word)) {
+			return all
+		}
+		fires = append(fires, ddl.Kind(word))
+	}
+	return fires
 }
 
 // Programs returns those of a database that the account sees.
@@ -35,7 +48,7 @@ func Programs(ctx context.Context, s *db.Session, schema string) (all []Program,
 			text := func(i int) string { return strings.Clone(r.Raw(i)) }
 			all = append(all, Program{
 				Type: ddl.ObjectType(strings.ToLower(text(0))), Name: text(1),
-				Table: text(2), Fires: ddl.Kind(strings.ToLower(text(3))), Body: text(4),
+				Table: text(2), Fires: EventsOf(text(3)), Body: text(4),
 			})
 		})
 		if err != nil {

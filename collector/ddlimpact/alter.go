@@ -28,8 +28,12 @@ func (m *migration) alter(ctx context.Context, r *Result, s *ddl.Statement, name
 	r.Algorithm, r.Rebuilds, r.Reason = max(r.Algorithm, c.Algorithm), c.Rebuilds, model.Printable(c.Reason, 500)
 	children := m.children(ctx, r, t)
 	m.checkChildren(r, t.now.Table, &c, children)
-	m.checkParents(ctx, r, c.After, slices.DeleteFunc(slices.Clone(c.After.Foreign), func(k ddl.ForeignKey) bool {
-		return k.Parent == c.After.Name || hasForeign(t.now.Table, k)
+	added := slices.DeleteFunc(slices.Clone(c.After.Foreign), func(k ddl.ForeignKey) bool {
+		return hasForeign(t.now.Table, k)
+	})
+	m.checkNames(ctx, r, t, added)
+	m.checkParents(ctx, r, c.After, slices.DeleteFunc(added, func(k ddl.ForeignKey) bool {
+		return k.Parent == c.After.Name
 	}))
 	m.checkRows(ctx, r, t, &c)
 	m.checkComputed(r, t, &c)
@@ -108,7 +112,7 @@ func hasForeign(t *ddl.Table, k ddl.ForeignKey) bool {
 func (m *migration) checkChildren(r *Result, before *ddl.Table, c *ddl.Change, children []ddl.ForeignKey) {
 	changed := func(name string) bool {
 		a, b := before.Column(name), c.After.Column(name)
-		return a == nil || b == nil || a.Type != b.Type || a.Unsigned != b.Unsigned || a.Collation != b.Collation || a.Length > b.Length
+		return a == nil || b == nil || !m.defaults.KeepsForeignKey(a, b)
 	}
 	for _, k := range children {
 		serves := func(x ddl.Index) bool { return x.StartsWith(k.Referred) }

@@ -24,7 +24,7 @@ type cluster struct {
 	free    map[string]int64
 	scanned time.Duration
 
-	foreignKeys func() ([]ddl.ForeignKey, error) // see storedChildren
+	foreignKeys func() ([]ddl.ForeignKey, error) // see storedKeys
 }
 
 type node struct {

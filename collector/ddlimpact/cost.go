@@ -49,7 +49,8 @@ var (
 	copying    = rate{1100, 12}
 	sorting    = rate{900, 7} // by the bytes of the index
 	tokenizing = rate{7000, 30}
-	applying   = rate{5000, 8} // by the bytes of the write-set
+	linking    = rate{150_000, 40} // into the graph of a VECTOR index, on 11.8 with 3 and 768 dimensions
+	applying   = rate{5000, 8}     // by the bytes of the write-set
 )
 
 // rowByRow is how much longer COPY takes for an index than sorting does.
@@ -83,6 +84,9 @@ func IndexTime(t *catalog.Table, x ddl.Index) Range {
 }
 
 func indexCost(t *catalog.Table, x ddl.Index) time.Duration {
+	if x.Kind == ddl.Vector {
+		return linking.of(t.Rows, IndexBytes(t, x))
+	}
 	if x.Kind == ddl.Fulltext || x.Kind == ddl.Spatial {
 		return tokenizing.of(t.Rows, IndexBytes(t, x))
 	}

@@ -35,6 +35,7 @@ func (m *migration) create(ctx context.Context, r *Result, s *ddl.Statement) {
 		t.doubtsBefore = before
 	}
 	m.checkParents(ctx, r, t.now.Table, t.now.Foreign)
+	m.checkNames(ctx, r, t, t.now.Foreign)
 	m.checkDefinition(ctx, r, s, &ddl.Table{}, t)
 	if s.Query != "" {
 		m.fill(ctx, r, s, t)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/collector/catalog"
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -22,7 +23,7 @@ func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Tabl
 			r.note(Splits, Unknown, "a temporary table hides %s", k.Parent)
 		case !m.off("foreign_key_checks") && parent.missing():
 			m.existing(ctx, r, k.Parent, false)
-		case parent.err == nil && !fits(k, child, parent.now.Table):
+		case parent.err == nil && !k.Fits(child, parent.now.Table):
 			m.use(ctx, r, k.Parent)
 			r.reject("the foreign key %s needs columns of the same types and collations in %s", k.Name, k.Parent)
 		case parent.err == nil && !slices.ContainsFunc(parent.now.Indexes, func(x ddl.Index) bool { return x.StartsWith(k.Referred) }):
@@ -33,17 +34,25 @@ func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Tabl
 	}
 }
 
-func fits(k ddl.ForeignKey, child, parent *ddl.Table) bool {
-	return slices.EqualFunc(k.Columns, k.Referred, func(own, referred string) bool {
-		a, b := child.Column(own), parent.Column(referred)
-		if a == nil || b == nil {
-			return false
+// checkNames knows that the names of foreign keys are unique in a database, until MariaDB 12.1.
+func (m *migration) checkNames(ctx context.Context, r *Result, t *table, keys []ddl.ForeignKey) {
+	if len(keys) == 0 || m.defaults.Flavour == model.FlavourMariaDB && m.defaults.Release >= 120100 {
+		return
+	}
+	for _, k := range keys {
+		same := func(other ddl.ForeignKey) bool {
+			return strings.EqualFold(other.Name, k.Name) && other.Child.Schema == t.name.Schema
 		}
-		if integer(a) && integer(b) {
-			return a.Type == b.Type && a.Unsigned == b.Unsigned
+		stored, _ := m.storedKeys(ctx, same) // children tells of that error
+		for _, other := range stored {
+			m.table(ctx, other.Child) // so that it is among m.tables
 		}
-		return a.Collation == b.Collation || a.Values != nil || b.Values != nil // an ENUM is stored as a number
-	})
+		for _, other := range m.tables {
+			if other != t && other.err == nil && slices.ContainsFunc(other.now.Foreign, same) {
+				r.reject("%s has a foreign key with the name %s already", other.name, k.Name)
+			}
+		}
+	}
 }
 
 // drop judges a statement that discards all rows of its tables.

@@ -38,6 +38,11 @@ var fixtures = []struct{ word, sql string }{
 		"INSERT INTO t VALUES (1, 1, 'x', 1, '2020-01-01'), (2, NULL, 'y', 1, NULL), (3, 300, 'X', 2, NULL)"},
 	{"p|c|v0", "CREATE TABLE p (id int PRIMARY KEY AUTO_INCREMENT, name varchar(10) UNIQUE); INSERT INTO p VALUES (1, 'a'), (2, 'b')"},
 	{"c", "CREATE TABLE c (id int PRIMARY KEY, pid int, CONSTRAINT fk FOREIGN KEY (pid) REFERENCES p (id)); INSERT INTO c VALUES (1, 1)"},
+	{"k|kc", "CREATE TABLE k (code varchar(9) PRIMARY KEY, up varchar(9), FOREIGN KEY (up) REFERENCES k (code))" +
+		" CHARSET latin1; INSERT INTO k VALUES ('a', NULL)"},
+	{"kp|kc", "CREATE TABLE kp (code varchar(9) PRIMARY KEY, z text) CHARSET latin1; INSERT INTO kp VALUES ('a', 'z')"},
+	{"kc", "CREATE TABLE kc (id int PRIMARY KEY, code varchar(9), z varchar(9), CONSTRAINT text_fk FOREIGN KEY (code)" +
+		" REFERENCES kp (code) ON DELETE SET NULL) CHARSET latin1; INSERT INTO kc VALUES (1, 'a', 'a')"},
 	{"h", "CREATE TABLE h (id int PRIMARY KEY, a int) WITH SYSTEM VERSIONING; INSERT INTO h VALUES (1, 1)"},
 	{"o", "CREATE DATABASE other; CREATE TABLE other.o (id int PRIMARY KEY); CREATE SEQUENCE other.s NOCACHE"},
 	{"other", "CREATE DATABASE IF NOT EXISTS other"},
@@ -69,6 +74,15 @@ var forms = []struct {
 		"RENAME TABLE {c|h} TO n#", "ALTER TABLE {c|h} RENAME TO n#",
 		"SET STATEMENT system_versioning_alter_history=KEEP FOR ALTER TABLE h ADD x# int",
 		"SET system_versioning_alter_history=KEEP; ALTER TABLE h {ADD x# int|ADD INDEX (a)}; INSERT INTO h (id) VALUES (#)",
+	}},
+	{10, []string{
+		"ALTER TABLE {k|kc|kp} {CONVERT TO|CONVERT TO|DEFAULT} CHARACTER SET {utf8mb4|latin1|latin1 COLLATE latin1_bin}",
+		"ALTER TABLE {k|kc|kp} MODIFY code {varchar(9)|varchar(20)|varchar(5)|char(9)} {|CHARSET utf8mb4|NOT NULL}",
+		"ALTER TABLE kc {|DROP FOREIGN KEY text_fk,} {CHANGE code c# varchar(9)|MODIFY code varchar(20)} {|, MODIFY z text}",
+		"ALTER TABLE {k|kc} ADD x# {varchar(9)|varchar(9) CHARSET utf8mb4|text|int|varbinary(9)|varchar(4000)}," +
+			" ADD {|CONSTRAINT text_fk} FOREIGN KEY (x#) REFERENCES {k|kp} (code)",
+		"CREATE TABLE n# (code varchar(9) PRIMARY KEY, {|CONSTRAINT text_fk} FOREIGN KEY (code) REFERENCES {kp|kc} (code)" +
+			" {|ON DELETE SET NULL}) CHARSET {latin1|latin1|utf8mb4}",
 	}},
 	{16, []string{
 		"CREATE TABLE n# (id int PRIMARY KEY, {a int|a timestamp DEFAULT '2020-01-01'|a json|WIDE|`order` int|order int}) {|" +

@@ -119,6 +119,9 @@ func (c *cluster) load(ctx context.Context, name ddl.Name) *table {
 			s.HiddenDocID, s.RowVersions = s.HiddenDocID || other.HiddenDocID, max(s.RowVersions, other.RowVersions)
 		}
 	}
+	for _, part := range s.Unread {
+		t.notes = append(t.notes, note(NotRead, Unknown, "a part of %s is not understood: %.80s", name, part))
+	}
 	t.unsized = c.recount(ctx, s)
 	if s.DataBytes < s.Rows*rowHeader { // InnoDB renews the size later than the number of rows
 		s.DataBytes = s.Rows * rowWidth(s.Table)
@@ -152,8 +155,15 @@ func (c *cluster) recount(ctx context.Context, t *catalog.Table) error {
 	return nil
 }
 
-// storedChildren asks a server once for the whole file. Names are compared as information_schema does, without case.
+// storedChildren compares names as information_schema does, without case.
 func (c *cluster) storedChildren(ctx context.Context, parent ddl.Name) ([]ddl.ForeignKey, error) {
+	return c.storedKeys(ctx, func(k ddl.ForeignKey) bool {
+		return strings.EqualFold(k.Parent.Schema, parent.Schema) && strings.EqualFold(k.Parent.Table, parent.Table)
+	})
+}
+
+// storedKeys asks a server once for the whole file.
+func (c *cluster) storedKeys(ctx context.Context, wanted func(ddl.ForeignKey) bool) ([]ddl.ForeignKey, error) {
 	if c.foreignKeys == nil {
 		all := func(ctx context.Context, s *db.Session, _ struct{}) ([]ddl.ForeignKey, error) {
 			return catalog.AllChildren(ctx, s)
@@ -161,9 +171,7 @@ func (c *cluster) storedChildren(ctx context.Context, parent ddl.Name) ([]ddl.Fo
 		c.foreignKeys = sync.OnceValues(func() ([]ddl.ForeignKey, error) { return read(ctx, c.nodes[0], all, struct{}{}) })
 	}
 	keys, err := c.foreignKeys()
-	return slices.DeleteFunc(slices.Clone(keys), func(k ddl.ForeignKey) bool {
-		return !strings.EqualFold(k.Parent.Schema, parent.Schema) || !strings.EqualFold(k.Parent.Table, parent.Table)
-	}), err
+	return slices.DeleteFunc(slices.Clone(keys), func(k ddl.ForeignKey) bool { return !wanted(k) }), err
 }
 
 // children returns the foreign keys that would refer to a table by now.

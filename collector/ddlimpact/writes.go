@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -121,7 +122,7 @@ func (m *migration) sideEffects(ctx context.Context, r *Result, s *ddl.Statement
 		r.note(NotRead, Unknown, "the triggers of %s: %v", t.name, err)
 	}
 	for _, trigger := range triggers {
-		if trigger.Fires == s.Kind || s.Merges {
+		if slices.Contains(trigger.Fires, s.Kind) || s.Merges {
 			m.fire(ctx, r, t, trigger)
 			fired = true
 		}

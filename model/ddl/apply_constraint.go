@@ -31,7 +31,7 @@ func (t *Table) keyBytes(parts ...Part) int64 {
 }
 
 func (t *Table) serves(columns []string) bool {
-	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind != Fulltext && x.StartsWith(columns) })
+	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.IsSorted() && x.StartsWith(columns) })
 }
 
 func (e *edit) editIndexes() {

@@ -79,6 +79,7 @@ var (
 	ErrNoKey      = errors.New("the table is not InnoDB with a primary key, so the nodes would apply its writes in different ways")
 	ErrForeignKey = errors.New("a foreign key needs it")
 	ErrReferred   = errors.New("a foreign key refers to a non-unique index of the table")
+	ErrCopies     = errors.New("the table has a VECTOR index, or a part that is not understood, so the server may copy it")
 	ErrAutoColumn = errors.New("the AUTO_INCREMENT column needs it")
 )
 
@@ -92,6 +93,8 @@ func (c IndexChange) NodeByNode(t *Table, children []ForeignKey) error {
 		return ErrNotPlain
 	case t.Engine != "innodb" || !slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind == Primary }):
 		return ErrNoKey
+	case t.has(Vector) || t.Unread != nil:
+		return ErrCopies
 	case slices.ContainsFunc(children, func(k ForeignKey) bool { return !t.uniqueStartsWith(k.Referred) }):
 		return ErrReferred // Galera's certification keys hold the position of that index, which any other one may shift
 	case !c.Drop:

@@ -29,6 +29,8 @@ func (p *plan) copiesOfMariaDB() {
 		"the table has a long unique index, whose hidden hash column is made anew")
 	p.raise(p.before.Partitioning != nil && p.does(repeatIndex, changeKey), copying,
 		p.said(repeatIndex, changeKey)+", in a partitioned table")
+	p.raise((p.before.has(Vector) || p.after.has(Vector)) && p.cost > instant && !p.only(setStorage), copying,
+		p.reason+", which needs a copy beside a VECTOR index")
 	built := &Table{Indexes: p.builds}
 	p.raise(p.before.Versioned && (built.has(Fulltext) || built.has(Spatial)), copying,
 		"it builds a FULLTEXT or SPATIAL index in a system-versioned table")
@@ -95,6 +97,7 @@ func (p *plan) limitsOfBoth() {
 	p.raise(p.does(switchKeys) && !p.only(switchKeys, renameTable), copying, "it has ENABLE or DISABLE KEYS beside another clause")
 	ranges := len(p.before.Partitioning) > 0 && among(p.before.Partitioning[0], "range", "list")
 	p.raise(p.operation == "add partition" && !ranges, copying, "it spreads the rows over more partitions")
+	p.raise(p.before.Unread != nil, unknown, "a part of the table's definition is not understood")
 	p.raise(p.twice, unknown, "two clauses name the same column")
 	p.raise(!p.server.since(100400, 50700), unknown, "galeratop has no rules for this release")
 }

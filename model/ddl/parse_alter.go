@@ -2,6 +2,8 @@ package ddl
 
 // clauses are what an ALTER TABLE says. A CREATE TABLE says them about an empty table.
 type clauses struct {
+	unread []string // see Table.Unread
+
 	constraints
 	count                 int // without ALGORITHM and LOCK
 	columns               []columnClause

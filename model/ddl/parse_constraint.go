@@ -25,7 +25,9 @@ type checkClause struct {
 	optional bool
 }
 
-var indexKinds = map[string]IndexKind{"": Plain, "primary": Primary, "unique": Unique, "fulltext": Fulltext, "spatial": Spatial}
+var indexKinds = map[string]IndexKind{
+	"": Plain, "primary": Primary, "unique": Unique, "fulltext": Fulltext, "spatial": Spatial, "vector": Vector,
+}
 
 func (p *parser) constraintName() string {
 	if p.accept("constraint") && !p.at("primary", "unique", "foreign", "check", "references") {
@@ -53,8 +55,8 @@ func (p *parser) constraint(c *constraints) bool {
 			key.Name = cmp.Or(name, x.Name)
 		}
 		c.foreign = append(c.foreign, foreignClause{key, cmp.Or(name, x.Name), x.optional})
-	case p.at("primary key", "unique", "fulltext", "spatial", "index", "key"):
-		kind := indexKinds[p.choose("primary", "unique", "fulltext", "spatial")]
+	case p.at("primary key", "unique", "fulltext", "spatial", "index", "key"), p.atVectorIndex():
+		kind := indexKinds[p.choose("primary", "unique", "fulltext", "spatial", "vector")]
 		p.accept("index", "key")
 		x := p.indexName(kind)
 		x.Name = cmp.Or(x.Name, name)
@@ -67,6 +69,13 @@ func (p *parser) constraint(c *constraints) bool {
 	}
 	return true
 }
+
+// atVectorIndex knows that other servers take the word for the name of a column.
+func (p *parser) atVectorIndex() bool {
+	return p.at("vector key", "vector index") || p.at("vector") && p.server.since(vectorsSince, never)
+}
+
+const vectorsSince = 110700
 
 func (p *parser) indexName(kind IndexKind) indexClause {
 	x := indexClause{Index{Kind: kind}, p.acceptMariaDB("if not exists")}
@@ -105,6 +114,11 @@ func (p *parser) indexOptions(x *Index) {
 		case p.accept("visible", "not ignored"):
 			x.Hidden = false
 		case p.accept("with parser", "key_block_size =", "key_block_size"):
+			p.value()
+			x.Options += expressionOf(p.since(from)).String()
+		case x.Kind == Vector && p.peek(1).is("="): // M and DISTANCE
+			p.name()
+			p.next()
 			p.value()
 			x.Options += expressionOf(p.since(from)).String()
 		default:

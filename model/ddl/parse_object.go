@@ -23,7 +23,7 @@ type Object struct {
 	Names   []Name
 	Definer *Login // nil if it names none, or CURRENT_USER
 
-	Fires    Kind   // a trigger: on which writes
+	Fires    []Kind // a trigger: on which writes
 	Body     string // a trigger or a function; "" if it is not clear where it begins
 	Declared bool   // a function: it says that it is DETERMINISTIC, or writes nothing
 	Cached   bool   // a sequence: each node would keep the same values for itself
@@ -110,7 +110,9 @@ func (p *parser) trigger(s *Statement) {
 		return
 	}
 	p.expect("before", "after")
-	s.Object.Fires = Kind(p.expect("insert", "update", "delete"))
+	for more := true; more; more = p.server.since(120000, never) && p.accept("or") {
+		s.Object.Fires = append(s.Object.Fires, Kind(p.expect("insert", "update", "delete")))
+	}
 	p.expect("on")
 	s.Tables = []Name{p.table()}
 	p.expect("for each row")

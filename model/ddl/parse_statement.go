@@ -102,7 +102,7 @@ func (p *parser) definition(s *Statement) {
 	case verb == Drop && p.accept("table", "tables"):
 		s.Kind, s.IfExists, s.Tables = DropTable, p.accept("if exists"), list(p, p.lockedTable)
 		p.accept("restrict", "cascade")
-	case verb != Alter && p.at("index", "unique", "fulltext", "spatial"):
+	case verb != Alter && p.at("index", "unique", "fulltext", "spatial", "vector"):
 		p.indexStatement(s)
 	case p.accept("database", "schema"):
 		p.database(s)
@@ -146,7 +146,7 @@ func (p *parser) indexStatement(s *Statement) {
 		p.expect("on")
 		s.Tables = []Name{p.table()}
 	} else {
-		kind := indexKinds[p.choose("unique", "fulltext", "spatial")]
+		kind := indexKinds[p.choose("unique", "fulltext", "spatial", "vector")]
 		p.expect("index")
 		x := p.indexName(kind)
 		p.expect("on")

@@ -8,8 +8,12 @@ func ParseTable(schema, showCreateTable string) (*Table, error) {
 	p := newParser(showCreateTable, schema, Server{}.With("sql_mode", "ansi_quotes"))
 	p.expect("create table", "create temporary table")
 	name := p.table()
+	p.tolerant = true
 	c := p.tableBody()
-	p.require(p.done() && len(c.columns) > 0)
+	if !p.done() {
+		c.unread = append(c.unread, expressionOf(p.until()).String())
+	}
+	p.require(len(c.columns) > 0)
 	if p.err != nil {
 		return nil, p.err
 	}
@@ -17,6 +21,7 @@ func ParseTable(schema, showCreateTable string) (*Table, error) {
 	if e.rejection != nil {
 		return nil, e.rejection
 	}
+	e.after.Unread = c.unread
 	return e.after, nil
 }
 
@@ -38,13 +43,34 @@ func (p *parser) tableBody() *clauses {
 // elements reads columns and constraints up to the closing bracket.
 func (p *parser) elements(c *clauses, optional bool) {
 	for more := true; more; more = p.accept(",") {
-		if p.accept("period for") {
-			c.periods = append(c.periods, expressionOf(p.until(",", ")"))...)
-		} else if !p.constraint(&c.constraints) {
-			c.addColumn(p.column(), "", optional)
+		if p.tolerant {
+			p.elementOrUnread(c)
+		} else {
+			p.element(c, optional)
 		}
 	}
 	p.expect(")")
+}
+
+func (p *parser) element(c *clauses, optional bool) {
+	if p.accept("period for") {
+		c.periods = append(c.periods, expressionOf(p.until(",", ")"))...)
+	} else if !p.constraint(&c.constraints) {
+		c.addColumn(p.column(), "", optional)
+	}
+}
+
+// elementOrUnread skips an element that it does not understand, so that the rest of the table is known.
+func (p *parser) elementOrUnread(c *clauses) {
+	start, before := *p, *c
+	if p.element(c, false); p.err == nil && p.at(",", ")") {
+		return
+	}
+	*p, *c = start, before
+	if p.peek(0).kind == nameToken {
+		c.addColumn(columnClause{Column: Column{Name: p.peek(0).text, Type: p.peek(1).text, Nullable: true}}, "", false)
+	}
+	c.unread = append(c.unread, expressionOf(p.until(",", ")")).String())
 }
 
 var tableOptions = []string{

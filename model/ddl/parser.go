@@ -30,6 +30,8 @@ type parser struct {
 	server Server
 	tokens []token // those not read yet
 	err    error
+	// tolerant is for what a server has printed, which is right even if we do not understand it.
+	tolerant bool
 
 	last    token // that next has read
 	skipped bool  // until has passed over something

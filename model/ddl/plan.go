@@ -38,6 +38,7 @@ func (e *edit) plan() *plan {
 		p.reject(Invalid, "the table is system-versioned, and needs SET STATEMENT system_versioning_alter_history=KEEP FOR in front")
 	}
 	p.obey()
+	p.validateCopy()
 	return p
 }
 

@@ -24,7 +24,7 @@ type ShapePart struct {
 // Shape converts the index of a definition.
 func (x Index) Shape() *IndexShape {
 	out := &IndexShape{Primary: x.Kind == Primary, Unique: x.Kind == Primary || x.Kind == Unique, Hidden: x.Hidden, Kind: "BTREE"}
-	if x.Kind == Fulltext || x.Kind == Spatial {
+	if x.Kind == Fulltext || x.Kind == Spatial || x.Kind == Vector {
 		out.Kind = strings.ToUpper(string(x.Kind))
 	}
 	for _, p := range x.Parts {

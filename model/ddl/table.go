@@ -34,6 +34,8 @@ type Table struct {
 	Partitioning Expression        // what follows PARTITION BY
 	Versioned    bool              // WITH SYSTEM VERSIONING
 	Periods      Expression
+	// Unread has the parts that are not understood, as a newer server may print them. Of a column, Columns has the name.
+	Unread []string
 
 	// SHOW CREATE TABLE does not show these, but they can turn an instant change into a rebuild.
 	RowFormat   string // as stored, in lower case; "" stands for the declared one, or else dynamic
@@ -86,7 +88,11 @@ const (
 	Primary  IndexKind = "primary"
 	Fulltext IndexKind = "fulltext"
 	Spatial  IndexKind = "spatial"
+	Vector   IndexKind = "vector"
 )
+
+// IsSorted reports whether the index is a tree by the values of its columns.
+func (x *Index) IsSorted() bool { return x.Kind == Plain || x.unique() }
 
 // Index is an index of a table.
 type Index struct {

@@ -147,28 +147,27 @@ func (e *edit) validateCollation(name string) {
 	}
 }
 
-func (e *edit) validateForeignKeys() {
-	checked := e.server.on("foreign_key_checks", true) || e.server.since(never, 80000)
-	for _, k := range e.after.Foreign {
-		if e.after.Partitioning != nil {
-			e.reject(Invalid, "a partitioned table cannot have a foreign key")
-		}
-		if checked && !e.after.serves(k.Columns) {
-			e.reject(Needed, "the foreign key %s needs a column or an index that is dropped", k.Name)
-		}
-		for _, name := range k.Columns {
-			old, c := e.before.Column(e.oldName(name)), e.after.Column(name)
-			retyped := old != nil && c != nil && c.class() == integerClass && (old.Type != c.Type || old.Unsigned != c.Unsigned)
-			if checked && retyped && find(e.newForeign, k.Name) == nil && k.Parent != k.Child {
-				e.reject(Needed, "the foreign key %s needs the type that %s has", k.Name, name)
-			}
-		}
+func (e *edit) validateVector(x *Index) {
+	other := func(o Index) bool { return o.Kind == Vector && o.Name != x.Name }
+	switch c := e.after.Column(x.Parts[0].Column); {
+	case !e.server.since(vectorsSince, never):
+		e.reject(Invalid, "this release has no VECTOR index")
+	case c == nil || len(x.Parts) > 1 || c.Type != "vector" || c.Nullable:
+		e.reject(Invalid, "the VECTOR index %s needs one column of the type VECTOR NOT NULL", x.Name)
+	case slices.ContainsFunc(e.after.Indexes, other):
+		e.reject(Invalid, "a table can have only one VECTOR index")
+	case e.after.Partitioning != nil:
+		e.reject(Invalid, "a partitioned table cannot have a VECTOR index")
 	}
 }
 
 // fitIndex does what the server does about an index that is too long.
 func (e *edit) fitIndex(x *Index) {
 	t := e.after
+	if x.Kind == Vector {
+		e.validateVector(x)
+		return
+	}
 	if x.Kind == Fulltext {
 		if slices.ContainsFunc(t.Columns, func(c Column) bool { return among(c.Name, x.Columns()...) && !c.holdsText() }) {
 			e.reject(Invalid, "the FULLTEXT index %s would have a column without text", x.Name)

@@ -260,7 +260,7 @@ func (t *Table) keys(added []Cure) (all [][]ddl.Part) {
 		}
 	}
 	for _, x := range indexes {
-		if !x.Hidden && x.Kind != ddl.Fulltext && x.Kind != ddl.Spatial {
+		if !x.Hidden && x.IsSorted() {
 			all = append(all, slices.Concat(x.Parts, t.Key()))
 		}
 	}

@@ -35,7 +35,11 @@ var inert = strings.Fields(`
 
 	json_array json_contains json_contains_path json_extract json_keys json_length json_object json_overlaps json_query json_quote
 	json_remove json_search json_set json_table json_type json_unquote json_valid json_value of mbrcontains mbrintersects mbrwithin
-	point st_astext st_contains st_distance st_distance_sphere st_geomfromtext st_intersects st_within st_x st_y`)
+	point st_astext st_contains st_distance st_distance_sphere st_geomfromtext st_intersects st_within st_x st_y
+
+	add_months crc32c format_bytes format_pico_time json_array_intersect json_equals json_key_value json_normalize
+	json_object_filter_keys json_object_to_array json_schema_valid natural_sort_key to_char to_date to_number trunc uuid_v4
+	uuid_v7 vec_distance vec_distance_cosine vec_distance_euclidean vec_fromtext vec_totext`)
 
 var requote = map[byte]*strings.Replacer{
 	'\'': strings.NewReplacer(`\\`, `\\`, `\'`, `''`),
