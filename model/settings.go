@@ -20,7 +20,13 @@ type Assignment struct {
 	Since time.Time `json:"since,omitzero"`
 	By    string    `json:"by,omitempty"`
 	Fixed bool      `json:"fixed,omitempty"` // cannot be changed while the server runs
+	// Persisted is in MySQL's mysqld-auto.cnf, if IsPersisted. Origin no longer says so after any SET.
+	Persisted   string `json:"persisted,omitempty"`
+	IsPersisted bool   `json:"is_persisted,omitempty"`
 }
+
+// OverridesFiles reports whether the next start takes a persisted value, whatever the option files say.
+func (a *Assignment) OverridesFiles() bool { return a.IsPersisted || a.Origin == OriginPersisted }
 
 // Origin is where a value comes from.
 type Origin string

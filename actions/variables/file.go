@@ -265,7 +265,7 @@ func judgeStart(ctx context.Context, r *actions.Runner, n *model.Node, e Edit, o
 	case e.Remove, e.moves: // no new value has to win
 	case slices.ContainsFunc(started.Arguments, setsIt):
 		return actions.NewRefusal(codeOverridden, "the command line in the unit of "+n.Name+" would override the value")
-	case a.Origin == model.OriginPersisted:
+	case a.OverridesFiles():
 		return actions.NewRefusal(codeOverridden, "mysqld-auto.cnf of "+n.Name+" would override the value: RESET PERSIST it")
 	}
 	order := actions.HostOrder{ID: service.Restart, Node: n.ID, Hosts: hosts, Readings: []*inventory.Reading{reading}}

@@ -348,7 +348,7 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	}
 	var persisted []string
 	for _, n := range c.nodes {
-		if a, _ := c.subject.current(n); a.Origin == model.OriginPersisted {
+		if a, _ := c.subject.current(n); a.OverridesFiles() {
 			persisted = append(persisted, n.Name)
 		}
 	}

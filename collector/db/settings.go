@@ -20,7 +20,7 @@ var Settings = &Statement{
 	Start: func(s *model.Sample) {
 		s.Slow.Settings = &model.Settings{Rows: make(map[string]model.Assignment, 800)}
 	},
-	Parts: []*Statement{values, origins, sources},
+	Parts: []*Statement{values, origins, sources, persisted},
 }
 
 // addressOriginMatters reports whether it is worth knowing if wsrep_cluster_address was on the command line.
@@ -89,6 +89,22 @@ var sources = &Statement{
 			if at := r.Real(4); at.Known && at.V > 0 {
 				a.Since = time.UnixMicro(int64(at.V * 1e6))
 			}
+		})
+	},
+	Refused: originsRefused,
+}
+
+// persisted reads what SET PERSIST has stored.
+var persisted = &Statement{
+	Name: "persisted settings", Grant: sourcesGrant,
+	Forms: []Form{{
+		Flavours: MySQLFamily, Since: 80000, PerfS: true,
+		SQL:     "SELECT VARIABLE_NAME, VARIABLE_VALUE FROM performance_schema.persisted_variables",
+		Columns: []string{"VARIABLE_NAME", "VARIABLE_VALUE"},
+	}},
+	Row: func(s *model.Sample, r Row) {
+		updateSetting(s, r, func(name string, a *model.Assignment) {
+			a.Persisted, a.IsPersisted = secret.Value(name, r.Text(1, 8192)), true
 		})
 	},
 	Refused: originsRefused,

@@ -18,6 +18,7 @@ import (
 var placeOptions = []string{
 	"aria_log_dir_path", "innodb_data_file_path", "innodb_data_home_dir", "innodb_directories",
 	"innodb_log_group_home_dir", "innodb_undo_directory", "log_bin", "log_bin_index",
+	"early_plugin_load", "keyring_encrypted_file_data", "keyring_file_data",
 }
 
 // nextOptions returns the options of the next start: those of the files, and those that the unit passes.
@@ -35,7 +36,7 @@ func (s *State) places() []string {
 	all := []string{
 		binlog + ".*", is["log_bin_index"] + "*", path.Join(redo, "ib_logfile*"), path.Join(redo, "#innodb_redo"),
 		path.Join(is["innodb_undo_directory"], "undo*"), path.Join(is["aria_log_dir_path"], "aria_log*"),
-		s.cacheIn(model.ProviderOptions(is["wsrep_provider_options"])),
+		s.cacheIn(model.ProviderOptions(is["wsrep_provider_options"])), keyringOf(is), is["keyring_encrypted_file_data"],
 	}
 	for entry := range strings.SplitSeq(cmp.Or(is["innodb_data_file_path"], "ibdata1"), ";") {
 		file, _, _ := strings.Cut(entry, ":")
@@ -45,6 +46,15 @@ func (s *State) places() []string {
 		all = append(all, path.Join(dir, "*"))
 	}
 	return s.notInside(all)
+}
+
+// keyringOf returns the file of MySQL's plugin keyring_file, or "". PXC's SST replaces it, and with it the keys of the
+// old data.
+func keyringOf(options map[string]string) string {
+	if strings.Contains(options["early_plugin_load"], "keyring_file") {
+		return cmp.Or(options["keyring_file_data"], "/var/lib/mysql-keyring/keyring") // the default of the packages
+	}
+	return options["keyring_file_data"]
 }
 
 // notInside makes paths absolute as the server does, and drops those that a copy of the data directory covers.

@@ -29,7 +29,7 @@ type OptionFiles struct {
 }
 
 // outline matches all that is read of most option files. Their values may be passwords.
-const outline = `^[[:space:]]*(\[.*\]|!include.*|[[:alnum:]_.-]+)|#.*(puppet|ansible)`
+const outline = `^[[:space:]]*(\[.*\]|[!?]include.*|[[:alnum:]_.-]+)|#.*(puppet|ansible)`
 
 var (
 	mainFiles = []string{"/etc/my.cnf", "/etc/mysql/my.cnf"}
@@ -135,9 +135,9 @@ func (f *OptionFiles) follow(lines []settings.Place) error {
 		case strings.HasPrefix(line, "["):
 			group, _, _ := strings.Cut(line[1:], "]")
 			forServer = slices.Contains(f.groups, strings.TrimSpace(group))
-		case strings.HasPrefix(line, "!"):
+		case strings.HasPrefix(line, "!"), strings.HasPrefix(line, "?"): // "?" skips what the server may not read
 			directive, place, _ := strings.Cut(strings.ReplaceAll(string(p.Start), "\t", " "), " ")
-			if err := f.walk(strings.TrimSpace(place), directive == "!includedir"); err != nil {
+			if err := f.walk(strings.TrimSpace(place), directive[1:] == "includedir"); err != nil {
 				return err
 			}
 		case forServer:

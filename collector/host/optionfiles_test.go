@@ -35,7 +35,7 @@ func optionFilesAmong(t *testing.T, files map[string]string) (found *OptionFiles
 
 func TestTheLineInEffectIsTheLastThatTheServerReads(t *testing.T) {
 	files, dir := optionFilesAmong(t, map[string]string{
-		"my.cnf": "!includedir DIR/a/\r\n!includedir DIR/b\n" +
+		"my.cnf": "!includedir DIR/a/\r\n?includedir DIR/b\n" +
 			"[mysqld]\nloose-wait-timeout=5\n!include DIR/my.cnf\n",
 		"a/zzz.cnf":     "[mysqld]\nsql_mode=\nwait_timeout=1\n",
 		"b/50.cnf":      "# Ansible managed \xe4\n[mariadb-10.11]\nMax_Connections=1\n[mariadb-10.5]\nmax_connections=4\n",

@@ -176,6 +176,10 @@ func (c *clone) addDecoders() {
 		plugins = append(plugins, "file_key_management")
 		c.addKeys(keys, d)
 	}
+	if keyring := keyringOf(c.nextOptions()); keyring != "" {
+		c.set("early_plugin_load", "keyring_file.so")
+		c.set("keyring_file_data", c.inClone(keyring))
+	}
 	if len(plugins) > 0 {
 		c.set("plugin_load_add", quote.Shell(strings.Join(plugins, ";")))
 	}

@@ -99,6 +99,9 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 	if secret.Is(name) || matches(transient, name) {
 		return DriftUnknown
 	}
+	if a.IsPersisted {
+		return driftFromPersisted(name, a)
+	}
 	if !file.Read {
 		return driftWithoutFiles(name, a)
 	}
@@ -129,6 +132,16 @@ func DriftOf(name string, a *model.Assignment, file FileSetting) Drift {
 		return driftWithoutOrigin(name, a)
 	}
 	return DriftNone
+}
+
+func driftFromPersisted(name string, a *model.Assignment) Drift {
+	if Agrees(name, a.Value, a.Persisted) {
+		return DriftNone
+	}
+	if a.Origin == model.OriginRuntime {
+		return DriftLost
+	}
+	return DriftNext
 }
 
 // driftWithoutOrigin handles settings that are not in the files and have no reported origin, such as provider options.

@@ -29,7 +29,10 @@ func AtRestart(n *model.Node, written map[string]string) (changes []Change) {
 			continue
 		}
 		c := Change{Name: name, Now: a.Value, Next: file.Value, Lost: a.Origin == model.OriginRuntime}
-		if !file.Set {
+		switch {
+		case a.IsPersisted:
+			c.Next = a.Persisted
+		case !file.Set:
 			c.Next, c.ToDefault = a.Default, true
 		}
 		if IsOption(name) && !c.Lost {

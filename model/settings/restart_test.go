@@ -72,3 +72,16 @@ func TestALineInAnotherUnitSetsAValue(t *testing.T) {
 		t.Errorf("got %+v; want 864000", got)
 	}
 }
+
+func TestARestartTakesAPersistedValueWhateverWasSetSince(t *testing.T) {
+	n := nodeWith(map[string]model.Assignment{
+		"max_connections": {Value: "500", Origin: model.OriginRuntime, Persisted: "500", IsPersisted: true},
+		"wait_timeout":    {Value: "60", Origin: model.OriginRuntime, Persisted: "90", IsPersisted: true},
+		"back_log":        {Value: "80", Origin: model.OriginCompiled, Persisted: "99", IsPersisted: true},
+	})
+	got := AtRestart(n, map[string]string{"max_connections": "200", "wait_timeout": "60"})
+	want := []Change{{Name: "back_log", Now: "80", Next: "99"}, {Name: "wait_timeout", Now: "60", Next: "90", Lost: true}}
+	if !slices.Equal(got, want) {
+		t.Errorf("a restart changes\n%+v\nwant\n%+v", got, want)
+	}
+}

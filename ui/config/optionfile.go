@@ -129,7 +129,7 @@ func (r *fileReader) parse(path, content string, depth int) error {
 		var err error
 		switch {
 		case text == "" || text[0] == '#' || text[0] == ';':
-		case text[0] == '!':
+		case text[0] == '!', text[0] == '?':
 			err = r.directive(path, num, text[1:], depth)
 		case text[0] == '[':
 			group, err = parseGroup(path, num, text)

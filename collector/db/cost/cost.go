@@ -41,7 +41,8 @@ var sources = [...][]string{
 	},
 	Fixed: {
 		".COLLATIONS", ".DISKS", ".GLOBAL_STATUS", ".INNODB_CMP", ".INNODB_METRICS", ".PLUGINS", ".SLAVE_STATUS",
-		".SYSTEM_VARIABLES", ".USER_", ".file_summary", ".host_cache", ".replication_", ".setup_", ".variables_info",
+		".SYSTEM_VARIABLES", ".USER_", ".file_summary", ".host_cache", ".replication_", ".setup_", ".persisted_variables",
+		".variables_info",
 	},
 }
 

@@ -60,6 +60,7 @@ var settingColumns = []column{
 	setting("GLOBAL_VALUE_PATH", func(v *group.Variable, n *group.Node) value { return textOrNull(v.Path(n)) }),
 
 	setting("VARIABLE_SOURCE", func(v *group.Variable, n *group.Node) value { return textValue(mysqlSources[v.Origin(n)]) }),
+	of("VARIABLE_VALUE", func(*group.Variable) value { return null }), // of persisted_variables, which has no rows
 	setting("VARIABLE_PATH", func(v *group.Variable, n *group.Node) value { return textValue(v.Path(n)) }),
 	setting("SET_AT", func(v *group.Variable, n *group.Node) value {
 		if at, ok := n.Assigned[v.Name]; ok {
