@@ -21,7 +21,7 @@ jobs:
       - id: list
         env:
           # These need programs that neither Debian nor conda-forge has. They get no job, which would show as passed.
-          NOT_RUN: operator|monitors|images|pxc|drill-proxysql|drill-maxscale
+          NOT_RUN: mariadb-11.4|mariadb-12.3|operator|monitors|images|pxc|drill-proxysql|drill-maxscale
         run: |
           echo "::warning title=Not run::$NOT_RUN"
           all=$(.ci/long --list | sed 's/^/long /'; .ci/rounds --list | sed 's/^/rounds 15 /')

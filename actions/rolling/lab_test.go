@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -16,7 +18,6 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"go.uber.org/goleak"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -122,11 +123,28 @@ func TestThreeNodesAreRestartedUnderLoadOneAfterTheOther(t *testing.T) {
 // TestThreeNodesAreUpgradedUnderLoad goes from the installed MariaDB to 11.8.
 func TestThreeNodesAreUpgradedUnderLoad(t *testing.T) {
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithUpgrade(cluster.FindRelease(t, "trixie")))
+	upgradeUnderLoad(t, "11.8.", cluster.WithUpgrade(cluster.FindRelease(t, "trixie")))
+}
+
+func TestTheInstalledReleaseIsUpgradedToMariaDB114(t *testing.T) {
+	t.Parallel()
+	upgradeUnderLoad(t, "11.4.", cluster.WithUpgrade(cluster.NamedRelease(t, cluster.MariaDB114)))
+}
+
+func TestThePreviousSeriesIsUpgradedToMariaDB123(t *testing.T) {
+	t.Parallel()
+	next := cluster.NamedRelease(t, cluster.MariaDB123)
+	upgradeUnderLoad(t, "12.3.", cluster.WithRelease(cluster.FindRelease(t, "trixie")), cluster.WithUpgrade(next))
+}
+
+func upgradeUnderLoad(t *testing.T, series string, opts ...cluster.Option) {
+	t.Helper()
+	c := cluster.Start(t, 3, opts...)
 	rollUnderLoad(t, c)
 	for _, n := range c.Nodes() {
 		var version string
-		if err := n.DB().QueryRowContext(t.Context(), "SELECT @@version").Scan(&version); err != nil || !strings.HasPrefix(version, "11.8.") {
+		err := n.DB().QueryRowContext(t.Context(), "SELECT @@version").Scan(&version)
+		if err != nil || !strings.HasPrefix(version, series) {
 			t.Errorf("%s runs %s, %v", n.Name, version, err)
 		}
 	}

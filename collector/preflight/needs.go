@@ -115,7 +115,9 @@ func overruled(v *Verdict, found []lack) *Verdict {
 		out.Kind = Fails
 	}
 	for _, l := range found[1:] {
-		out.Do = append(out.Do, "Also, "+l.text+". "+l.do)
+		if l.do != found[0].do { // or one cure serves both
+			out.Do = append(out.Do, "Also, "+l.text+". "+l.do)
+		}
 	}
 	return out
 }

@@ -22,7 +22,7 @@ type end struct {
 }
 
 func (c *analysis) ownEnd() end {
-	return end{&c.Around.Transfer.Value, "this host", c.Around.Build.Release, "server"}
+	return end{&c.Around.Transfer.Value, "its own host", c.Around.Build.Release, "server"}
 }
 
 func (d *Donor) end() end { return end{&d.Transfer.Value, d.Name, d.Sample.Server.Release, "client"} }
@@ -86,11 +86,11 @@ func (c *analysis) encryptionLacks(e end) []lack {
 	}
 	why := "ssl-mode asks for it"
 	if e.mode() == "" {
-		why = "its options name a certificate"
+		why = "a certificate is configured"
 	}
 	return []lack{{
 		reason: "program-missing", weight: fatal, do: "Install stunnel on all members." + orPlain,
-		text: e.where + " lacks stunnel, which rsync needs for every join since " + why,
+		text: "stunnel is missing on " + e.where + ", and rsync needs it for every join since " + why,
 	}}
 }
 

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 )
 
 // A Release is a directory with another Debian release and its database servers, made by internal/testkit/lab/release.sh. The
@@ -63,6 +65,19 @@ func FindRelease(tb testing.TB, name string) Release {
 		tb.Fatalf("lab: %v, and GALERATOP_LAB is set", err)
 	}
 	return r
+}
+
+// The variables that name releases which Debian lacks.
+const (
+	MariaDB114 = "GALERATOP_LAB_MARIADB_11_4"
+	MariaDB123 = "GALERATOP_LAB_MARIADB_12_3"
+)
+
+// NamedRelease returns the release in the directory that a variable names. It skips the test if that is not set.
+func NamedRelease(tb testing.TB, variable string) Release {
+	tb.Helper()
+	requireLab(tb)
+	return Release(daemon.Program(tb, variable))
 }
 
 // findRelease looks where the script internal/testkit/lab/release.sh keeps releases.
