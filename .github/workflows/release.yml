@@ -8,8 +8,30 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/run.yml
+  gate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host
+    env:
+      GALERATOP_EXCUSED: monitors pxc images operator # neither Debian nor conda-forge has their programs
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev bzip2
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - uses: mamba-org/setup-micromamba@v3
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/long
   release:
-    needs: test
+    needs: [test, gate]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     permissions:
@@ -24,7 +46,6 @@ jobs:
         with:
           go-version-file: go.mod
           cache: false
-      - run: .ci/long vulnerabilities
       - run: make release VERSION="$GITHUB_REF_NAME"
       - uses: actions/attest-build-provenance@v4
         with:
