@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/heavy"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -32,11 +33,6 @@ const (
 	maxGap = Window
 	// longRunning is the age from which a statement is counted while it runs; digests only cover finished ones.
 	longRunning = 5 * time.Second
-	// maxDigests limits the digests kept; one unseen for staleAfter may be evicted.
-	maxDigests = 2000
-	staleAfter = 5 * time.Minute
-	// maxUses limits the digest-node pairs kept, each under a kilobyte.
-	maxUses = 20_000
 	// newFor is how long a digest is marked as new.
 	newFor = 10 * time.Minute
 	// minSamples is the number of samples below which chance decides a statement's rank.
@@ -59,7 +55,7 @@ type Top struct {
 	interval time.Duration // between ticks
 	now      time.Time
 	started  time.Time // the first snapshot
-	swept    time.Time
+	credit   heavy.Credit
 	glance   bool // the process list that was read last has truncated statements
 	grown    bool // there are new digests since mergeTruncated
 	forms    sqltext.Forms
@@ -144,6 +140,7 @@ type topDigest struct {
 	past     [topPast]float32 // elapsed seconds, by slot
 	pastSlot int64
 	uses     []*topUse
+	credit   heavy.Credit
 
 	template   string // the server's digest text, if that is whole; unlike text, it keeps the case of names
 	full       bool   // more is known of it than the first 100 characters
@@ -249,7 +246,7 @@ func (t *Top) Add(s *model.Snapshot) {
 		return
 	}
 	if t.started.IsZero() {
-		t.started, t.swept = s.At, s.At
+		t.started = s.At
 	}
 	t.tick, t.now, t.interval = s.Tick, s.At, cmp.Or(s.Interval, time.Second)
 	nodes := t.nodes[:0:0]
@@ -275,9 +272,7 @@ func (t *Top) Add(s *model.Snapshot) {
 		t.grown = false
 		t.mergeTruncated()
 	}
-	if t.now.Sub(t.swept) > maxGap {
-		t.expire()
-	}
+	t.makeRoom()
 }
 
 func (t *Top) node(n *model.Node) *topNode {
@@ -409,16 +404,11 @@ func (t *Top) exactDigest(form string) *topDigest {
 		d.seen = t.now
 		return d
 	}
-	if len(t.digests) >= maxDigests {
-		if t.now.Sub(t.swept) > topSlot {
-			t.expire()
-		}
-		if len(t.digests) >= maxDigests {
-			t.others.seen = t.now
-			return t.others
-		}
+	if len(t.digests) >= 2*maxDigests {
+		t.others.seen = t.now
+		return t.others
 	}
-	d := &topDigest{text: form, first: t.now, seen: t.now, monitoring: sqltext.IsMonitoring(form)}
+	d := &topDigest{text: form, first: t.now, seen: t.now, monitoring: sqltext.IsMonitoring(form), credit: t.credit}
 	t.digests[form], t.grown = d, true
 	for start := range t.cut {
 		if strings.HasPrefix(form, strings.TrimSuffix(start, sqltext.CutMark)) {
@@ -444,7 +434,7 @@ func (t *Top) use(d *topDigest, n *topNode) *topUse {
 	if u := d.on(n); u != nil {
 		return u
 	}
-	if d.kind == Statement && t.pairs() >= maxUses {
+	if d.kind == Statement && t.pairs() >= 2*maxUses {
 		t.others.seen = t.now
 		return t.use(t.others, n)
 	}
@@ -474,25 +464,6 @@ func (d *topDigest) forget(slot int64) {
 		d.pastSlot++
 		d.past[d.pastSlot%topPast] = 0
 	}
-}
-
-// expire folds stale digests into the overflow entry when space is short.
-func (t *Top) expire() {
-	t.swept = t.now
-	if len(t.digests) < maxDigests*9/10 && t.pairs() < maxUses*9/10 {
-		return
-	}
-	gone := make(map[*topDigest]bool)
-	for _, d := range t.digests {
-		if t.period || t.now.Sub(d.seen) < staleAfter {
-			continue
-		}
-		for _, u := range d.uses {
-			t.use(t.others, u.node).since.add(&u.since, 1)
-		}
-		gone[d] = true
-	}
-	t.remove(gone)
 }
 
 // remove forgets digests.

@@ -501,14 +501,32 @@ func TestManyDigestsTakeBoundedRoom(t *testing.T) {
 	w.seconds(400, nil)
 	w.run("db1", 1, "SELECT late FROM t")
 	w.second()
-	if n := len(w.top.digests); n > maxDigests/2 {
-		t.Errorf("%d digests are left minutes later", n)
-	}
+	w.row(t, true, "select late")
 	sum = 0
 	for _, r := range w.top.Rows(true) {
 		sum += r.All.Calls.V
 	}
 	near(t, "calls of all digests after room was made", sum, float64(total+1), 0)
+}
+
+func TestANewStatementThatOutweighsThousandsOfOthersIsListed(t *testing.T) {
+	for _, top := range []*Top{New(), NewPeriod()} {
+		w := newTopWorld(nil, []string{"db1"})
+		w.top = top
+		w.second()
+		for i := range 60 {
+			w.stop()
+			for k := range 200 {
+				if i >= 20 && k%2 == 0 {
+					w.run("db1", uint64(k+1), "SELECT late FROM t")
+				} else {
+					w.run("db1", uint64(k+1), fmt.Sprintf("SELECT c%d FROM t%d", i, k))
+				}
+			}
+			w.second()
+		}
+		near(t, "its seconds", w.row(t, true, "select late").All.Total.Seconds(), 4000, 0)
+	}
 }
 
 func TestAGapIsNotCountedAsWork(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/slowlog"
+	"github.com/galeratop/galeratop/internal/heavy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
@@ -29,6 +30,7 @@ type Entries struct {
 	folded      map[string]string // caches foldTables
 	foldedBytes int
 	others      tally
+	credit      heavy.Credit
 	bytes       int
 	period      Period
 	rateLimit   int64
@@ -42,6 +44,7 @@ type tally struct {
 	nodes                          map[string]float64
 	example, schema                string
 	exampleAt                      time.Time
+	credit                         heavy.Credit
 	form                           string // of the first call
 	numbered                       bool   // other calls name other tables
 	partial                        bool   // earlier calls may be among the others, or not all were logged
@@ -111,17 +114,15 @@ func (l *Entries) tallyOf(form string) *tally {
 		l.evict()
 	}
 	t := &tally{buckets: map[int]int64{}, nodes: map[string]float64{}, form: form, partial: l.others.calls > 0}
-	l.byForm[key] = t
+	l.byForm[key], t.credit = t, l.credit
 	l.bytes += overhead + len(key)
 	return t
 }
 
 // evict adds the cheaper half of the statements to the others.
 func (l *Entries) evict() {
-	forms := slices.SortedFunc(maps.Keys(l.byForm), func(a, b string) int {
-		return cmp.Or(cmp.Compare(l.byForm[a].total, l.byForm[b].total), cmp.Compare(a, b))
-	})
-	for _, form := range forms[:len(forms)/2] {
+	weight := func(form string) float64 { return float64(l.byForm[form].credit) + l.byForm[form].total.Seconds() }
+	for _, form := range heavy.Forget(slices.Sorted(maps.Keys(l.byForm)), len(l.byForm)/2, &l.credit, weight) {
 		t := l.byForm[form]
 		l.others.add(t)
 		l.bytes -= overhead + len(form) + len(t.example)
