@@ -69,7 +69,8 @@ func isDue(s *model.Snapshot, n *model.Node, r *inventory.Reading, age time.Dura
 		isLoserUnread := s.GivenUp(n.ID) && wasCutShort(r)
 		return age > strayPollInterval && (isLoserUnread || service.FullDisk(r) != "")
 	}
-	busy := len(strayScripts(r)) > 0 || isLocked(r) || service.FullDisk(r) != "" || (r.State != nil && recovers(r))
+	isBlocked := len(strayScripts(r)) > 0 || isLocked(r) || service.FullDisk(r) != ""
+	busy := isBlocked || (r.State != nil && recovers(r))
 	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(s.Primaries()) == 0
 	expiresSoon := age > readingTTL/2 && age < readingTTL
 	return expiresSoon || (age > strayPollInterval && (busy || mayMeetOthers))

@@ -17,7 +17,10 @@ func takeBack(w *world) *steps.Move {
 	hasData := func(n *node) bool { return !n.dead && !n.isEmpty() && w.toTakeBack(n) == "" }
 	isLast := len(w.primaries) == 0 && !slices.ContainsFunc(w.members, hasData)
 	for _, n := range w.inState(isStopped) {
-		if w.toTakeBack(n) == "" || !isLast && !n.reading.State.LacksFilesForSST() {
+		if w.toTakeBack(n) == "" {
+			continue
+		}
+		if sstCanCome := !isLast && !n.reading.State.LacksFilesForSST(); sstCanCome {
 			continue
 		}
 		means := "The data of " + n.Name + " was set aside for an SST, but its method now needs those files."

@@ -141,8 +141,9 @@ func (c *conflict) own(side int, log *splitbrain.Log) string {
 			shared, foreign = shared || other == s.History, foreign || other != s.History
 		}
 	}
+	oneHistory := history.IsSet(s.History) && !foreign
 	switch {
-	case !c.Fork.Known || !s.Seqno.Known || history.IsSet(s.History) && !foreign:
+	case !c.Fork.Known, !s.Seqno.Known, oneHistory:
 		return writesSince(c.Fork, c.Since, s.Seqno, log)
 	case shared:
 		return writesSince(c.Fork, c.Since, s.Seqno, log) + "; possibly more if a side of another history is kept"

@@ -103,10 +103,12 @@ func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 func (h *hostSubject) toReread(n *model.Node, step int, now time.Time) (before *inventory.Reading, isDue bool) {
 	const moment = time.Second
 	before, isOwn := h.Reading(n.ID), n.ID == h.order.Node
+	endsLoop := h.row.endsServer() && h.loops() && !n.Up()
+	touchesData := h.row.copies || h.row.replaces || h.announcedSST
 	switch {
-	case isOwn && h.row.endsServer() && h.loops() && !n.Up(): // a command inside it may hang, and proves nothing
+	case isOwn && endsLoop: // a command inside it may hang, and proves nothing
 		return nil, false
-	case isOwn && (h.row.copies || h.row.replaces || h.announcedSST):
+	case isOwn && touchesData:
 		return nil, true
 	case isOwn && h.row.tasks[step].starts: // Puppet may just have changed what that start does
 		return before.ForNewStart(), true

@@ -135,6 +135,10 @@ func evictStarved(t *testing.T, rhythm []pause) {
 		testkit.AtLeast(t, "% of the calm checkouts after an eviction", 100*share, 30)
 	}
 	if !s.Node(3).Running() { // Galera ends a server that learns of its eviction while it asks for a state transfer
+		log := s.Node(3).Log()
+		if !strings.Contains(log, "evicted") || !strings.Contains(log, "State transfer request failed") {
+			t.Fatalf("db3 has died of something else:\n%s", log[max(len(log)-4000, 0):])
+		}
 		console.Shows(`CRITICAL  db3 is down`)
 		return
 	}
