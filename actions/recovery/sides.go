@@ -58,6 +58,10 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
+	if slices.ContainsFunc(w.members, func(n *node) bool { return n.reading != nil && n.reading.NoHold != nil }) {
+		m.Will[1] = "The other side is stopped and copied, and then gets an SST. Disable Puppet and reboots there first: " +
+			"galeratop cannot keep it from starting."
+	}
 	if slices.ContainsFunc(w.members, func(n *node) bool { return n.Pod != nil }) {
 		m.Will[1] = "The pods of the other side then get an SST. First dump the data that only they have."
 	}

@@ -83,7 +83,7 @@ func describeCopy(c *hostCase, p *actions.Plan) {
 	p.AddEffect(c.copyText(data.Reusable != "" || data.Moved()))
 }
 
-const keepCopy = "Keep it until the node is Synced; then remove it with "
+const keepCopy = "Keep it while rows may be missing; then remove it with "
 
 // copyText says where the copy is, how large it is, and how it is removed. A copy is named when its step
 // starts, so the name of one that does not exist yet is a pattern.

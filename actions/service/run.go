@@ -137,10 +137,10 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	defer stop()
 	ctx = access.SharingAnswers(ctx)
 	w, refused := prepareStep(ctx, r, subject, step)
-	if lost := lossOf(ctx); lost != nil && w == nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: CodeLostMeanwhile, Text: humanize.Join(notRun, lost.text)}
-	}
 	if w == nil {
+		if lost := lossOf(ctx); lost != nil {
+			refused.Code, refused.Text = CodeLostMeanwhile, humanize.Join(notRun, lost.text)
+		}
 		return refused
 	}
 	out := w.runStep(ctx)

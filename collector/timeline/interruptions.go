@@ -84,7 +84,7 @@ func (s *study) explainDeath(d *Interruption, n *node, from []*event) {
 	if end != nil && s.reason[end.Run] != nil {
 		d.Cause = s.reason[end.Run].cause
 	}
-	if end != from[0] || end.Run.End != errorlog.EndVanished {
+	if breaksOff := from[0].Kind == errorlog.Summary && from[0].Run.End == errorlog.EndVanished; !breaksOff {
 		return
 	}
 	d.Earliest = slices.MaxFunc([]time.Time{end.At, end.Run.Last}, time.Time.Compare)

@@ -60,7 +60,10 @@ func (l *lineage) tellFork(f history.Fork) Conclusion {
 	c.Text += how
 	c.lost = l.overwritten(yielded, f)
 	c.Advice = "Unless an SST has since given all nodes the data of one side, they may differ, even if all are Synced: galeratop verify " +
-		"compares the rows. Save the data of each side before a node rejoins."
+		"compares the rows."
+	if c.lost == nil {
+		c.Advice += " Save the data of each side before a node rejoins."
+	}
 	return c
 }
 

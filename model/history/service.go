@@ -16,21 +16,15 @@ type Downtime struct {
 
 // Downtimes returns those of one log.
 func Downtimes(facts []Fact) (all []Downtime) {
-	serves := false
+	// A log that begins in the middle of a run does not show that its node became Synced.
+	serves := len(facts) > 0 && facts[0].Kind != Started
+	last := &Downtime{}
 	for i, f := range facts {
 		cutOff := f.Kind == Viewed && !f.View.Primary
-		fails := cutOff || f.Kind == Leaving || f.Kind == Ended
-		if len(all) == 0 {
-			// A log that begins in the middle of a run does not show that its node became Synced.
-			if fails && (serves || facts[0].Kind != Started) {
-				all = append(all, Downtime{Index: i, CutOff: cutOff})
-			}
-			serves = f.Kind == Synced || serves && !fails
-			continue
-		}
-		switch last := &all[len(all)-1]; {
+		switch fails := cutOff || f.Kind == Leaving || f.Kind == Ended; {
 		case serves && fails:
 			serves, all = false, append(all, Downtime{Index: i, CutOff: cutOff})
+			last = &all[len(all)-1]
 		case !serves && last.isEndedBy(&f):
 			serves, last.Ended = true, f.At
 		case serves && f.Kind == Ready: // A server may be Synced before it lets clients in.
@@ -66,7 +60,10 @@ func SignOfDeath(logs [][]Fact, name string, after time.Time) (sign *Fact) {
 // CurrentView returns the last view of the server that runs where the log ends, or nil.
 func CurrentView(facts []Fact) *Membership {
 	for _, f := range slices.Backward(facts) {
-		if f.Kind == Viewed || f.Kind == Started || f.Kind == Ended {
+		if f.Kind == Started || f.Kind == Ended {
+			return nil
+		}
+		if f.Kind == Viewed {
 			return f.View
 		}
 	}

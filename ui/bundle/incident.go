@@ -165,37 +165,52 @@ func (b *bundle) incidents() (all []incident) {
 	// An orderly stop of some nodes is maintenance.
 	all = slices.DeleteFunc(all, func(x incident) bool { return x.mainTrouble() == nil })
 	for _, d := range b.deeds() {
-		if x := ownerOf(all, d.at, d.aboutSides); x != nil {
+		x := incidentAt(all, d.at)
+		if d.aboutSides {
+			x = incidentOfSides(all, d.at)
+		}
+		if x != nil {
 			x.deeds = append(x.deeds, d)
 			x.deeds = slices.CompactFunc(x.deeds, func(a, b deed) bool { return a.who == b.who && a.what == b.what })
 		}
 	}
 	for _, l := range b.losses() {
-		if x := ownerOf(all, l.At, true); x != nil {
+		if x := incidentOfSides(all, l.At); x != nil {
 			x.losses = append(x.losses, l)
 		}
 	}
 	return all
 }
 
-// ownerOf returns the one incident to which something at a moment belongs, or nil. A side may be chosen, and its writes
-// saved, long after the data has parted and during other trouble.
-func ownerOf(all []incident, at time.Time, aboutSides bool) (owner *incident) {
+// incidentAt returns the one in which something has happened, or else the last that it borders on. It may be nil.
+func incidentAt(all []incident, at time.Time) (bordering *incident) {
+	for i, x := range all {
+		if !at.After(cmp.Or(x.earliest, x.began).Add(-actionLead)) {
+			continue
+		}
+		if !at.After(x.ended) {
+			return &all[i]
+		}
+		if at.Before(x.ended.Add(incidentGap / 2)) {
+			bordering = &all[i]
+		}
+	}
+	return bordering
+}
+
+// incidentOfSides is incidentAt for the choice of a side and its lost writes. Those may come long after the data has
+// parted, and during other trouble. But a death can call for a choice of its own.
+func incidentOfSides(all []incident, at time.Time) *incident {
+	now := incidentAt(all, at)
+	if now != nil && slices.ContainsFunc(now.troubles, func(t trouble) bool { return t.fault == timeline.FaultDied }) {
+		return now
+	}
 	for i, x := range slices.Backward(all) {
-		if aboutSides && !x.began.After(at) && slices.ContainsFunc(x.troubles, trouble.partsData) {
+		if !x.began.After(at) && slices.ContainsFunc(x.troubles, trouble.partsData) {
 			return &all[i]
 		}
 	}
-	for i, x := range all {
-		from := cmp.Or(x.earliest, x.began).Add(-actionLead)
-		if at.After(from) && at.Before(x.ended.Add(incidentGap/2)) {
-			owner = &all[i]
-		}
-		if owner != nil && !at.After(x.ended) {
-			break
-		}
-	}
-	return owner
+	return now
 }
 
 func (p *period) extend(next period) {
@@ -242,7 +257,8 @@ func (b *bundle) deeds() (all []deed) {
 			runs = append(runs, slices.DeleteFunc(journal.Runs, func(r actions.PastRun) bool { return !r.Ended })...)
 		}
 		if g := note.GivenUp; g != nil && len(g.Nodes) > 0 {
-			all = append(all, deed{note.At, b.person(g.By), "Keep the data of " + strings.Join(g.Kept, ", "), true})
+			what := "Keep the data of " + strings.Join(g.Kept, ", ")
+			all = append(all, deed{at: note.At, who: b.person(g.By), what: what, aboutSides: true})
 		}
 	}
 	for i := range runs {

@@ -177,3 +177,14 @@ func TestASideThatIsChosenLaterBelongsToItsSplitBrain(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestAChoiceAfterAPowerCutIsNotThatOfAnEarlierSplitBrain(t *testing.T) {
+	b := hourWith(timeline.FaultSplit)
+	b.account.Interruptions = append(b.account.Interruptions, timeline.Interruption{
+		Fault: timeline.FaultDied, Nodes: []string{"db2"}, Earliest: minute(40), Began: minute(40), Ended: minute(45),
+	})
+	b.notes = []hostnotes.Note{{At: minute(41), GivenUp: &hostnotes.GivenUp{Nodes: [][]string{{"db2"}}}}}
+	if got := b.incidents(); len(got) != 2 || len(got[0].deeds) != 0 || len(got[1].deeds) != 1 {
+		t.Errorf("got %+v", got)
+	}
+}

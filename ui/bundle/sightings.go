@@ -13,10 +13,10 @@ type sightings map[string][]period
 
 // add takes the next snapshot. before is nil for the first.
 func (all sightings) add(s, before *model.Snapshot) {
+	follows := before != nil && s.At.After(before.At) && s.At.Sub(before.At) < incidentGap
 	for _, n := range model.NodesWhere(s.Nodes, (*model.Node).Synced) {
 		own := all[n.Name]
-		last := len(own) - 1
-		if last >= 0 && own[last].ended.Equal(before.At) && s.At.After(before.At) && s.At.Sub(before.At) < incidentGap {
+		if last := len(own) - 1; follows && last >= 0 && own[last].ended.Equal(before.At) {
 			own[last].ended = s.At
 			continue
 		}

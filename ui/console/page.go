@@ -115,7 +115,8 @@ func (p *Page) Command(label *draw.Line, st draw.Style, text string) *Page {
 
 // ByHand is Command for a line that a person is to run: SQL, which begins in capitals, or else one for a shell.
 func (p *Page) ByHand(label *draw.Line, st draw.Style, line string) *Page {
-	isSQL := strings.IndexFunc(line, unicode.IsUpper) == 0
+	word, _, _ := strings.Cut(line, " ")
+	isSQL := strings.IndexFunc(word, unicode.IsUpper) == 0 && !strings.Contains(word, "=")
 	return p.verbatim(label, st, line, []humanize.Command{{To: len(line), Shell: !isSQL}})
 }
 
