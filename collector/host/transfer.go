@@ -22,14 +22,14 @@ type Transfer struct {
 	HashStart string
 	// Programs names the files in the directories where the scripts look for programs.
 	Programs Part[[]string]
+	// TLS has the options of encryption as MariaDB's scripts find them, and Files what is at the paths in them.
+	TLS   map[string]string
+	Files map[string]TLSFile
 }
 
-var transferOptions = []string{
-	"basedir", "bind_address", "compressor", "decompressor", "encrypt", "ssl_mode", "streamfmt", "transferfmt",
-	"wsrep_sst_receive_address", "tca", "tcapath", "tcert", "tkey", "ssl_ca", "ssl_capath", "ssl_cert", "ssl_key",
-	"ssl_server_ca", "ssl_server_capath", "ssl_server_cert", "ssl_server_key",
-	"ssl_client_ca", "ssl_client_capath", "ssl_client_cert", "ssl_client_key",
-}
+var transferOptions = append([]string{
+	"basedir", "bind_address", "compressor", "decompressor", "streamfmt", "transferfmt", "wsrep_sst_receive_address",
+}, tlsOptions...)
 
 // ProgramDirs are the directories that the scripts add to their PATH.
 var ProgramDirs = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
@@ -47,6 +47,9 @@ func ReadTransfer(ctx context.Context, w transport.Transport, name string, facts
 		return unknownErr[Transfer](err)
 	}
 	t := parseTransfer(text)
+	if facts.Flavour == model.FlavourMariaDB {
+		r.addTLS(&t)
+	}
 	if base := cleanPath(t.Options["basedir"]); base != "" {
 		dirs = append(slices.Clip(dirs), path.Join(base, "bin"))
 	}

@@ -76,9 +76,9 @@ func (c *analysis) lacksOf(d *Donor) []lack {
 	}
 	theirs, own := &d.Transfer.Value, &c.Around.Transfer
 	out = append(out, c.ofScript(programLacks(d.Name, theirs, c.programs(theirs, "compressor")))...)
-	out = append(out, c.encryptionLacks(d.end())...)
+	out = append(out, c.encryptionLacks(c.endOf(d))...)
 	if own.Known() && usesRsync(method) {
-		out = append(out, c.tunnelLacks(d.end(), c.ownEnd())...)
+		out = append(out, c.tunnelLacks(c.endOf(d), c.ownEnd())...)
 	}
 	if own.Known() && streams(method) {
 		out = append(out, c.ofScript(streamLacks(d.Name, theirs, &own.Value))...)

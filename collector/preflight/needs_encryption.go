@@ -2,6 +2,8 @@ package preflight
 
 import (
 	"cmp"
+	"crypto/x509"
+	"errors"
 	"slices"
 	"strings"
 
@@ -16,69 +18,85 @@ import (
 // end is one side of a state transfer.
 type end struct {
 	*host.Transfer
-	where   string
-	release model.Release
-	role    string // in TLS
+	where, method string
+	role          string // in TLS
+	// isStrict is set if its scripts abort where they cannot encrypt. Those also know options for each role.
+	isStrict bool
 }
 
 func (c *analysis) ownEnd() end {
-	return end{&c.Around.Transfer.Value, "its own host", c.Around.Build.Release, "server"}
+	isStrict := galera.InsistsOnEncryption(c.Around.Build.Release)
+	return end{&c.Around.Transfer.Value, "its own host", c.option("wsrep_sst_method"), "server", isStrict}
 }
 
-func (d *Donor) end() end { return end{&d.Transfer.Value, d.Name, d.Sample.Server.Release, "client"} }
+func (c *analysis) endOf(d *Donor) end {
+	isStrict := galera.InsistsOnEncryption(d.Sample.Server.Release)
+	return end{&d.Transfer.Value, d.Name, c.option("wsrep_sst_method"), "client", isStrict}
+}
 
-// certificates reports what the script finds. It also takes the files that are meant for the clients of the server.
-func (e end) certificates() (authority, own bool) {
-	hasOldNames := cmp.Or(e.Options["tca"], e.Options["tcapath"], e.Options["tcert"], e.Options["tkey"]) != ""
-	has := func(name string) bool {
-		general := e.Options["ssl_"+name]
-		if hasOldNames {
-			general = e.Options["t"+name]
-		}
-		return general != "" || e.Options["ssl_"+e.role+"_"+name] != "" && galera.InsistsOnEncryption(e.release)
+func (e end) option(name string) string {
+	if usesRsync(e.method) {
+		return e.TLS[name]
 	}
-	return has("ca") || has("capath"), has("cert") && has("key")
+	return cmp.Or(e.TLS[name], e.Options[name]) // it also reads [xtrabackup]
 }
 
-func (e end) mode() string { return strings.ToUpper(e.Options["ssl_mode"]) }
-
-// wantsTunnel reports whether rsync is to go through stunnel.
-func (e end) wantsTunnel() bool {
-	authority, own := e.certificates()
-	return encrypts(e.Transfer) || e.mode() == "" && (authority || own)
+// file returns the ca, capath, cert or key that the script takes, even if it is meant for the clients of the server.
+func (e end) file(kind string) string {
+	general := e.option("ssl_" + kind)
+	if cmp.Or(e.option("tca"), e.option("tcapath"), e.option("tcert"), e.option("tkey")) != "" {
+		general = e.option("t" + kind)
+	}
+	if !e.isStrict {
+		return general
+	}
+	return cmp.Or(e.option("ssl_"+e.role+"_"+kind), general)
 }
+
+func (e end) hasAuthority() bool { return cmp.Or(e.file("ca"), e.file("capath")) != "" }
+
+func (e end) hasPair() bool { return e.file("cert") != "" && e.file("key") != "" }
+
+func (e end) mode() string { return strings.ToUpper(e.option("ssl_mode")) }
+
+func (e end) asksForTLS() bool { return e.mode() != "" && e.mode() != "DISABLED" }
 
 func (e end) hasStunnel() bool { return slices.Contains(e.Programs.Value, "stunnel") }
 
-// tunnels reports whether it does. An older script goes on in clear text without stunnel.
+// tunnels reports whether rsync goes through stunnel. An older script goes on in clear text without that.
 func (e end) tunnels() bool {
-	return e.wantsTunnel() && (e.hasStunnel() || galera.InsistsOnEncryption(e.release))
+	wanted := e.asksForTLS() || e.mode() == "" && (e.hasAuthority() || e.hasPair())
+	return wanted && (e.hasStunnel() || e.isStrict)
 }
 
 var sslModes = []string{"", "DISABLED", "REQUIRED", "VERIFY_CA", "VERIFY_IDENTITY"}
 
+const orPlain = " Or set ssl-mode=DISABLED under [sst] on all members, which leaves transfers unencrypted."
+
+func aborts(text, do string) []lack {
+	return []lack{{reason: "sst-encryption", weight: fatal, text: text, do: do}}
+}
+
 // encryptionLacks returns why the script on one side aborts.
 func (c *analysis) encryptionLacks(e end) []lack {
-	if c.Around.Build.Flavour != model.FlavourMariaDB {
-		return nil
-	}
-	aborts := func(text, do string) []lack {
-		return []lack{{reason: "sst-encryption", weight: fatal, text: text, do: do}}
-	}
-	const orPlain = " Or set ssl-mode=DISABLED under [sst] on all members, which leaves transfers unencrypted."
-	method, asked := c.option("wsrep_sst_method"), "ssl-mode is "+e.mode()+" on "+e.where
-	authority, own := e.certificates()
-	lacksPair := encrypts(e.Transfer) && !own && cmp.Or(e.Options["encrypt"], "0") == "0"
 	switch {
-	case !slices.Contains(sslModes, e.mode()):
-		return aborts(asked+", which the SST script does not know",
-			"Under [sst], make it DISABLED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY.")
-	case method == "mariabackup" && lacksPair && galera.InsistsOnEncryption(e.release):
-		return aborts(asked+", which has no certificate with a key", "Set ssl-cert and ssl-key under [sst]."+orPlain)
-	case !usesRsync(method):
+	case c.Around.Build.Flavour != model.FlavourMariaDB:
 		return nil
-	case strings.HasPrefix(e.mode(), "VERIFY") && !authority:
-		return aborts(asked+", which has no authority to verify with", "Set ssl-ca under [sst].")
+	case !slices.Contains(sslModes, e.mode()):
+		return aborts("ssl-mode is "+e.mode()+" on "+e.where+", which the SST script does not know",
+			"Under [sst], make it DISABLED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY.")
+	case usesRsync(e.method): // it tries the files whatever the mode
+		return append(e.fileLacks(true), e.stunnelLacks()...)
+	case e.method == "mariabackup":
+		return e.backupLacks()
+	}
+	return nil
+}
+
+func (e end) stunnelLacks() []lack {
+	switch {
+	case strings.HasPrefix(e.mode(), "VERIFY") && !e.hasAuthority():
+		return aborts("ssl-mode is "+e.mode()+" on "+e.where+", which has no authority", "Set ssl-ca under [sst].")
 	case !e.tunnels() || e.hasStunnel():
 		return nil
 	case !e.Programs.Known():
@@ -92,6 +110,79 @@ func (c *analysis) encryptionLacks(e end) []lack {
 		reason: "program-missing", weight: fatal, do: "Install stunnel on all members." + orPlain,
 		text: "stunnel is missing on " + e.where + ", and rsync needs it for every join since " + why,
 	}}
+}
+
+func (e end) backupLacks() []lack {
+	switch level := cmp.Or(e.option("encrypt"), "0"); {
+	case level == "1", level == "0" && !e.asksForTLS():
+		return nil
+	case level == "0" && e.hasPair():
+		return e.fileLacks(strings.HasPrefix(e.mode(), "VERIFY"))
+	case level == "0" && !e.isStrict:
+		return nil
+	case e.file("cert") == "", level != "2" && !e.hasPair():
+		return aborts("the transfer is to be encrypted, but "+e.where+" has no certificate with a key",
+			"Set ssl-cert and ssl-key under [sst].")
+	case level != "3" && !e.hasAuthority():
+		return aborts("encrypt is "+level+" on "+e.where+", which has no authority", "Set ssl-ca under [sst].")
+	}
+	return e.fileLacks(true)
+}
+
+// fileLacks returns what the script finds wrong with the files themselves.
+func (e end) fileLacks(verifies bool) []lack {
+	own, authority := e.file("cert"), e.file("ca")
+	verifies = verifies && own != "" && authority != ""
+	var needed []string
+	if e.hasPair() {
+		needed = []string{own, e.file("key")}
+	}
+	if verifies {
+		needed = append(needed, own, authority)
+	}
+	if i := slices.IndexFunc(needed, func(file string) bool { return e.Files[file].Missing }); i >= 0 {
+		return aborts("the SST script needs "+needed[i]+", which is missing on "+e.where,
+			"Put it there, or correct the path.")
+	}
+	if !verifies || e.file("capath") != "" {
+		return nil
+	}
+	chain, roots := e.Files[own].Certificates, e.Files[authority].Certificates
+	if chain == nil || roots == nil {
+		return []lack{notChecked("whether the SST script accepts "+own+" on "+e.where, "it cannot be read")}
+	}
+	if why := whyUntrusted(chain, roots); why != "" {
+		return aborts("the SST script refuses "+own+" on "+e.where+", which "+why,
+			"Give the transfer valid files of its own: tcert, tkey and tca under [sst].")
+	}
+	return nil
+}
+
+// whyUntrusted foresees openssl verify, which also takes the authorities of the system. It returns "" in doubt.
+func whyUntrusted(chain, authorities []*x509.Certificate) string {
+	roots, err := x509.SystemCertPool()
+	if err != nil {
+		roots = x509.NewCertPool()
+	}
+	between := x509.NewCertPool()
+	for _, c := range authorities {
+		roots.AddCert(c)
+	}
+	for _, c := range chain[1:] {
+		between.AddCert(c)
+	}
+	_, err = chain[0].Verify(x509.VerifyOptions{
+		Roots: roots, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
+	})
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	isOldHash := chain[0].SignatureAlgorithm == x509.SHA1WithRSA // which only Go refuses
+	switch {
+	case isInvalid && invalid.Reason == x509.Expired:
+		return "is not valid today"
+	case errors.As(err, new(x509.UnknownAuthorityError)) && !isOldHash:
+		return "is not from the authority that the options name"
+	}
+	return ""
 }
 
 // tunnelLacks checks that both sides of rsync speak TLS, or neither.

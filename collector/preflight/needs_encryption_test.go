@@ -3,6 +3,7 @@ package preflight
 import (
 	"testing"
 
+	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,6 +30,7 @@ func TestAJoinNeedsWhatTheScriptsEncryptWith(t *testing.T) {
 	theirs := donors(func(d *Donor) {
 		d.Transfer.Value.Programs.Value = append(d.Transfer.Value.Programs.Value, "stunnel")
 	})
+	noKey := func(f *Facts) { f.Around.Transfer.Value.Files = map[string]host.TLSFile{"/k.pem": {Missing: true}} }
 	old, oldDonors := installed(101118), donorsRun(101118)
 	checkNeedCases(t, []needCase{
 		{"the clients' certificate", []change{rsync, forClients}, Fails, "program-missing"},
@@ -45,6 +47,10 @@ func TestAJoinNeedsWhatTheScriptsEncryptWith(t *testing.T) {
 		{"nothing to verify with", []change{rsync, forClients, allSST("ssl_mode", "VERIFY_CA")}, Fails, "sst-encryption"},
 		{"a client's mode", []change{allSST("ssl_mode", "PREFERRED")}, Fails, "sst-encryption"},
 		{"mariabackup ignores it", []change{forClients}, JoinIST, "forecast"},
+		{"or by encrypt", []change{allSST("encrypt", "3")}, Fails, "sst-encryption"},
+		{"which 3 has enough of", []change{forClients, allSST("encrypt", "3")}, JoinIST, "forecast"},
+		{"and 4 not", []change{forClients, allSST("encrypt", "4")}, Fails, "sst-encryption"},
+		{"a missing key", []change{rsync, forClients, allSST("ssl_mode", "DISABLED"), noKey}, Fails, "sst-encryption"},
 		{"but needs it if told", []change{allSST("ssl_mode", "REQUIRED")}, Fails, "sst-encryption"},
 	})
 }

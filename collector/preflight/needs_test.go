@@ -20,6 +20,7 @@ var needsNoon = time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 func equipped() host.Part[host.Transfer] {
 	programs := []string{"wsrep_sst_rsync", "wsrep_sst_mariabackup", "rsync", "mariabackup", "socat", "ss", "gzip", "zstd"}
 	t := host.Transfer{Options: map[string]string{}, User: "sst", Programs: host.Part[[]string]{Value: programs}}
+	t.TLS = t.Options
 	return host.Part[host.Transfer]{Value: t}
 }
 

@@ -39,7 +39,7 @@ func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 		return NotCompared.because("no other node is Primary")
 	}
 	library := compareLibrary(b, rest, hidden)
-	if server := compareServer(b, rest, hidden); server.Kind > max(library.Kind, Compatible) {
+	if server := compareServer(b, rest, hidden); server.OfServer && library.Kind != Incompatible {
 		return server
 	}
 	return library
@@ -49,9 +49,9 @@ func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 func compareServer(b Build, rest []*model.Node, hidden bool) Comparison {
 	own := b.serverProtocol()
 	inUse := func(n *model.Node) bool { return n.Status().ServerProtocol.V > own }
-	holdsBack := func(n *model.Node) bool { return BuildOf(n).serverProtocol() <= own }
+	mayBeAsOld := func(n *model.Node) bool { return BuildOf(n).serverProtocol() <= own }
 	isUsed := slices.ContainsFunc(rest, inUse)
-	if own == 0 || !isUsed && slices.ContainsFunc(rest, holdsBack) {
+	if own == 0 || !isUsed && slices.ContainsFunc(rest, mayBeAsOld) {
 		return Comparison{Kind: Compatible}
 	}
 	older := fmt.Sprintf("MariaDB %s lacks the server protocol of %s", b.Release,

@@ -30,7 +30,10 @@ type firstReleases []model.Release
 
 func (all firstReleases) have(r model.Release) bool {
 	i := slices.IndexFunc(all, func(first model.Release) bool { return first/100 == r/100 })
-	return i >= 0 && r >= all[i] || r > all[len(all)-1]
+	if i >= 0 {
+		return r >= all[i]
+	}
+	return r > all[len(all)-1]
 }
 
 // serverProtocol5 raised MariaDB's own protocol from 4 (MDEV-41028; wsrep_max_protocol_version in wsrep_mysqld.cc).
