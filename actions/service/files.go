@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/collector/host/operations"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model/backup"
 	"github.com/galeratop/galeratop/model/judge/effect"
@@ -131,11 +132,25 @@ var markTask = changeTask(markSafe, isMarked, "")
 var markFirstTask = func() task {
 	t := markTask
 	t.verify, t.run = nil, func(ctx context.Context, w *hostWork) error {
+		if err := markTask.run(ctx, w); err != nil {
+			return err
+		}
 		w.result = "safe_to_bootstrap is 1."
-		return markTask.run(ctx, w)
+		w.subject.addReadings(asMarked(*w.reading())) // a new snapshot has the rest planned again before that reading
+		return nil
 	}
 	return t
 }()
+
+// asMarked returns a reading as it is once its grastate.dat is marked safe.
+func asMarked(r inventory.Reading) *inventory.Reading {
+	if r.State.Grastate.Value != nil {
+		r.State = new(*r.State)
+		r.State.Grastate.Value = new(*r.State.Grastate.Value)
+		r.State.Grastate.Value.SafeToBootstrap = true
+	}
+	return &r
+}
 
 func markSafe(c *hostCase) operations.Change { return operations.MarkSafe(&c.state().Data.Value) }
 
