@@ -57,15 +57,16 @@ func (p *Pattern) count(at time.Time, lines int) {
 	p.seconds[at.Second()]++
 }
 
-// upTo returns a row without its lines after a moment.
-func (p *Pattern) upTo(until time.Time) Pattern {
-	row := *p
-	if !p.At.After(until) {
+// within returns a row with only its lines of a period. The zero time is no limit to its beginning.
+func (p *Pattern) within(since, until time.Time) Pattern {
+	row, minute := *p, p.At.Truncate(time.Minute)
+	if !p.At.After(until) && !minute.Before(since) {
 		return row
 	}
-	row.At, row.Count = until, 0
+	row.At, row.Count = slices.MinFunc([]time.Time{p.At, until}, time.Time.Compare), 0
 	for second, lines := range p.seconds {
-		if !p.At.Truncate(time.Minute).Add(time.Duration(second) * time.Second).After(until) {
+		at := minute.Add(time.Duration(second) * time.Second)
+		if !at.After(until) && !at.Before(since.Truncate(time.Second)) {
 			row.Count += int(lines)
 		}
 	}
@@ -201,7 +202,7 @@ func (t *Tally) Patterns(since, until time.Time) []Pattern {
 	split := t.from.Add(past)
 	before, after, found := map[string]int{}, map[string]int{}, map[string]Pattern{}
 	for _, whole := range t.rows {
-		row := whole.upTo(until)
+		row := whole.within(time.Time{}, until)
 		switch {
 		case row.Count == 0:
 			continue
@@ -210,9 +211,8 @@ func (t *Tally) Patterns(since, until time.Time) []Pattern {
 		case !row.Routine:
 			after[row.key] += row.Count
 		}
-		if !row.At.Before(since) {
+		if p := whole.within(since, until); p.Count > 0 {
 			sum, seen := found[row.key]
-			p := row
 			p.Count, p.Routine = p.Count+sum.Count, p.Routine && (sum.Routine || !seen)
 			found[row.key] = p
 		}

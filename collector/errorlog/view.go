@@ -15,6 +15,7 @@ type viewBlock struct {
 	first Line
 	view  *history.Membership // nil for gcomm's
 	left  int                 // lines still allowed
+	size  int                 // as the view announces it
 }
 
 // gcommView gathers what the provider logs before a view. Galera 3 names the members nowhere else.
@@ -25,17 +26,17 @@ type gcommView struct {
 
 func (p *reader) beginView() {
 	if strings.TrimSpace(p.line.Text) == "View:" {
-		p.block = &viewBlock{p.line, &history.Membership{Own: -1}, maxViewLines}
+		p.block = &viewBlock{first: p.line, view: &history.Membership{Own: -1}, left: maxViewLines}
 	}
 }
 
 func (p *reader) beginViewFromSST() {
-	p.block = &viewBlock{p.line, &history.Membership{Own: -1, FromSST: true}, maxViewLines}
+	p.block = &viewBlock{first: p.line, view: &history.Membership{Own: -1, FromSST: true}, left: maxViewLines}
 }
 
 func (p *reader) beginGcommView() {
 	p.group = gcommView{own: -1}
-	p.block = &viewBlock{p.line, nil, maxViewLines}
+	p.block = &viewBlock{first: p.line, left: maxViewLines}
 }
 
 // continuesView takes a line if it belongs to the view being read. Another thread's line may come in between.
@@ -52,7 +53,7 @@ func (p *reader) continuesView(l Line) bool {
 	case b.view == nil:
 		taken = p.group.add(text)
 	default:
-		taken = addToView(b.view, text)
+		taken = b.add(text)
 	}
 	if !taken {
 		p.endView()
@@ -71,7 +72,8 @@ func (g *gcommView) add(text string) bool {
 	return text == "memb {" || text == "}" || text == ""
 }
 
-func addToView(v *history.Membership, text string) bool {
+func (b *viewBlock) add(text string) bool {
+	v := b.view
 	key, value, _ := strings.Cut(text, ":")
 	value = strings.TrimSpace(value)
 	switch key {
@@ -85,7 +87,11 @@ func addToView(v *history.Membership, text string) bool {
 	default:
 		uuid, name, _ := strings.Cut(value, ",")
 		if !isUUID(uuid) {
-			return strings.HasPrefix(key, "members(")
+			isHeading := strings.HasPrefix(key, "members(")
+			if isHeading {
+				b.size = int(numberAfter(key, "("))
+			}
+			return isHeading
 		}
 		v.Members = append(v.Members, history.Member{UUID: strings.Clone(uuid), Name: cleanName(name)})
 	}
@@ -96,11 +102,16 @@ func cleanName(name string) string {
 	return strings.Clone(model.Printable(strings.TrimSpace(name), 64))
 }
 
+// isCut reports whether a Primary view lacks members. What is left of it would look like another view.
+func (b *viewBlock) isCut() bool {
+	return b.view.Primary && (len(b.view.Members) == 0 || b.size > 0 && len(b.view.Members) != b.size)
+}
+
 // endView completes the view being read, if any.
 func (p *reader) endView() {
 	b := p.block
 	p.block = nil
-	if b == nil || b.view == nil || b.view.UUID == "" {
+	if b == nil || b.view == nil || b.view.UUID == "" || b.isCut() {
 		return
 	}
 	b.view.Size = len(b.view.Members)

@@ -206,6 +206,9 @@ func (l *lineage) noParting(doubts []history.Fork) Conclusion {
 		if l.Nodes[i].Last() == nil && len(l.Views) > 0 {
 			why = append(why, "the log of "+n.name+" has no Primary view")
 		}
+		if cutOff := history.Unaccounted(n.facts); cutOff != nil {
+			why = append(why, n.name+" was cut off at "+l.stamp(cutOff.At)+", and no later line shows how far its data came")
+		}
 	}
 	why = append(why, l.blindSpots(common, doubts)...)
 	if len(why) == 0 && from.After(to) {

@@ -82,3 +82,22 @@ func Untouched(facts []Fact) Position {
 	}
 	return Position{}
 }
+
+// Unaccounted returns the first view in which a node was cut off, unless its log shows that it came no further until it
+// was back or replaced. If lines are missing there, it may have been made Primary. It is nil if there is none.
+func Unaccounted(facts []Fact) (cutOff *Fact) {
+	for i, f := range facts {
+		isOutside := f.Kind == Viewed && !f.View.Primary
+		showsData := slices.Contains([]Kind{Closed, Recovered, Loaded, Behind}, f.Kind) && f.Position.Seqno >= 0
+		switch {
+		case cutOff == nil && isOutside && f.View.Own >= 0 && f.View.Exact():
+			cutOff = &facts[i]
+		case cutOff == nil:
+		case f.Kind == ReceivedSST, showsData && f.Position.Seqno > cutOff.View.Seqno:
+			return cutOff
+		case showsData, f.Kind == Viewed && f.View.Primary && !f.View.FromSST:
+			cutOff = nil
+		}
+	}
+	return cutOff
+}

@@ -223,8 +223,8 @@ func (x *incident) lossByLogs() string {
 		return "unknown. The side that is given up loses what it wrote meanwhile, and no count is on record."
 	}
 	if i := slices.IndexFunc(x.troubles, func(t trouble) bool { return t.fault == timeline.FaultFounded }); i >= 0 {
-		return "unknown. The cluster went on with the data of " + humanize.Some(x.troubles[i].nodes) +
-			". If another server had later writes, those are lost."
+		return "unknown. " + humanize.Some(x.troubles[i].nodes) + " began a new cluster. " +
+			"Writes that only the other side had are lost, whichever was kept."
 	}
 	return "unknown. No loss is on record, which does not prove that there was none."
 }
