@@ -11,6 +11,8 @@ func TestKeysCollideAsTheirCollationSays(t *testing.T) {
 		{"utf8mb4_uca1400_ai_ci", "Émile", "emile", "conflict"},
 		{"utf8mb4_uca1400_ai_ci", "strasse", "Straße", "conflict"},
 		{"utf8mb4_general_ci", "Müller", "muller", "conflict"},
+		{"utf8mb4_uca1400_ai_ci", "はな٣", "ハナ3", "conflict"},
+		{"utf8mb4_general_ci", "Işık", "Isik", "conflict"},
 		{"", "Émile", "emile", "conflict"},
 		{"latin1_swedish_ci", "\xc9mile", "emile", "conflict"},
 		{"utf8mb4_uca1400_ai_ci", "Émile", "émilie", "ok"},

@@ -75,7 +75,7 @@ func (c *Column) shown(v writeset.Value) *string {
 		text = address.String()
 	case c.Charset == "latin1":
 		text, _ = charmap.Windows1252.NewDecoder().String(text)
-	case v.Class() == writeset.Opaque || !utf8.ValidString(text):
+	case v.Class() == writeset.Opaque || strings.HasPrefix(c.Type, "vector") || !utf8.ValidString(text):
 		text = fmt.Sprintf("0x%x", text)
 	}
 	return &text

@@ -37,6 +37,7 @@ func (m *migration) alter(ctx context.Context, r *Result, s *ddl.Statement, name
 	}))
 	m.checkRows(ctx, r, t, &c)
 	m.checkComputed(r, t, &c)
+	m.checkTriggers(ctx, r, t, c.After)
 	m.estimate(ctx, r, t, &c)
 	if c.Index != nil && m.galera && c.Index.NodeByNode(t.now.Table, children) == nil {
 		r.Index = c.Index

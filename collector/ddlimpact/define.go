@@ -25,7 +25,8 @@ func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Tabl
 			m.existing(ctx, r, k.Parent, false)
 		case parent.err == nil && !k.Fits(child, parent.now.Table):
 			m.use(ctx, r, k.Parent)
-			r.reject("the foreign key %s needs columns of the same types and collations in %s", k.Name, k.Parent)
+			r.reject("the foreign key %s needs columns of the same types and collations in %s, and no partitions",
+				k.Name, k.Parent)
 		case parent.err == nil && !slices.ContainsFunc(parent.now.Indexes, func(x ddl.Index) bool { return x.StartsWith(k.Referred) }):
 			r.reject("the foreign key %s needs an index in %s", k.Name, k.Parent)
 		case parent.err != nil && !parent.missing():

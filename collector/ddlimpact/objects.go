@@ -195,10 +195,36 @@ func (m *migration) program(ctx context.Context, r *Result, s *ddl.Statement, na
 	}
 }
 
+// rowColumns returns those that a trigger names with NEW or OLD.
+func (p program) rowColumns() (names []string) {
+	for _, found := range rowColumn().FindAllStringSubmatch(quoted().ReplaceAllString(p.Body, "''"), -1) {
+		names = append(names, strings.Trim(found[1], "`"))
+	}
+	return names
+}
+
 func checkRowColumns(r *Result, trigger program) {
-	for _, found := range rowColumn().FindAllStringSubmatch(quoted().ReplaceAllString(trigger.Body, "''"), -1) {
-		if name := strings.Trim(found[1], "`"); trigger.on != nil && trigger.on.now.Column(name) == nil {
+	for _, name := range trigger.rowColumns() {
+		if trigger.on != nil && trigger.on.now.Column(name) == nil {
 			r.reject("%s has no column %s", trigger.on.name, name)
+		}
+	}
+}
+
+// checkTriggers knows that a server lets a column go which a trigger uses, and then fails each write that fires it.
+func (m *migration) checkTriggers(ctx context.Context, r *Result, t *table, after *ddl.Table) {
+	if !lacksColumn(after, t.now.Table) {
+		return
+	}
+	triggers, err := m.triggers(ctx, t)
+	if err != nil {
+		r.note(NotRead, Unknown, "the triggers of %s: %v", t.name, err)
+	}
+	isLost := func(name string) bool { return t.now.Column(name) != nil && after.Column(name) == nil }
+	for _, trigger := range triggers {
+		if i := slices.IndexFunc(trigger.rowColumns(), isLost); i >= 0 {
+			r.note(RunsCode, Dangerous, "the trigger %s uses the column %s, so writes to %s would fail: drop it first",
+				trigger.Name, trigger.rowColumns()[i], t.name)
 		}
 	}
 }

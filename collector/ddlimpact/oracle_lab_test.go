@@ -298,6 +298,10 @@ var samples = []struct {
 	{"admin", "CREATE TABLE m (id int PRIMARY KEY) ENGINE=Aria; INSERT INTO m VALUES (1); ALTER TABLE m ENGINE=InnoDB", differ, Dangerous},
 	{"admin", "ALTER TABLE t ADD CHECK (a >= 2)", wasRefused, Dangerous},
 	{"admin", "SET @o = @@SQL_MODE; SET SQL_MODE = @o; ALTER TABLE t ADD CHECK (a >= 0 AND b IN ('x', 'y'))", noHarm, Harmless},
+	{
+		"admin", "CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.a = 1; ALTER TABLE t DROP a; UPDATE t SET n = 5",
+		wasRefused, Dangerous,
+	},
 	{"admin", "CREATE SEQUENCE s1", wasRefused, Dangerous},
 	{"admin", "SET NAMES utf8mb4 ALTER TABLE t ADD z int", wasRefused, Unknown},
 	{"admin", "UPDATE t SET a = 1 WHERE id = 1 DROP TABLE t", wasRefused, Unknown},

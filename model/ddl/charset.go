@@ -2,7 +2,14 @@ package ddl
 
 import (
 	"cmp"
+	"slices"
 	"strings"
+	"unicode"
+
+	"golang.org/x/text/encoding/charmap"
+
+	"github.com/galeratop/galeratop/internal/collation"
+	"github.com/galeratop/galeratop/internal/lists"
 )
 
 // Other character sets have one byte a character, and a default collation that ends in general_ci.
@@ -79,4 +86,48 @@ func (s Server) defaultCollation(charset string) string {
 		return "utf8mb4_0900_ai_ci"
 	}
 	return charset + "_" + cmp.Or(charsets[charset].collation, "general_ci")
+}
+
+// canHold looks only at the characters of a text, and at the bytes of a vector.
+func (c *Column) canHold(v Value) bool {
+	switch {
+	case v.Kind != String:
+		return true
+	case c.Type == "vector":
+		return len(v.Text) == c.Bytes()
+	case c.Charset == "latin1":
+		_, err := charmap.Windows1252.NewEncoder().String(v.Text)
+		return err == nil
+	}
+	highest, isLimited := map[string]rune{"ascii": unicode.MaxASCII, "utf8mb3": 0xFFFF, "ucs2": 0xFFFF}[c.Charset]
+	return !isLimited || !strings.ContainsFunc(v.Text, func(r rune) bool { return r > highest })
+}
+
+// collationsOf returns those of the text columns among some names, each once.
+func (t *Table) collationsOf(names []string) (all []string) {
+	for _, c := range t.Columns {
+		if c.holdsText() && among(c.Name, names...) {
+			all = lists.AppendNew(all, c.Collation)
+		}
+	}
+	return all
+}
+
+// doubtCollations is for what depends on the rules of a new collation, which only the server has.
+func (p *plan) doubtCollations() {
+	for _, c := range p.after.Columns {
+		old := p.before.Column(p.oldName(c.Name))
+		if old == nil || old.Collation == c.Collation {
+			continue
+		}
+		mixes := func(x Expression) bool { return x.mentions(c.Name) && len(p.after.collationsOf(x)) > 1 }
+		p.raise(slices.ContainsFunc(p.after.storedExpressions(), mixes), unknown,
+			"an expression would mix the collation of "+c.Name+" with another, which the server may refuse")
+		members := map[string]bool{}
+		for _, v := range c.Values {
+			members[collation.Loose(v)] = true
+		}
+		p.raise(len(members) < len(c.Values) && collation.IgnoresAccents(c.Collation), unknown,
+			"two members of "+c.Name+" may be equal in its new collation, which the server refuses")
+	}
 }

@@ -81,3 +81,20 @@ func TestAForeignKeyPinsTheTypesOfItsColumns(t *testing.T) {
 		}
 	}
 }
+
+// The results are those of MariaDB 11.8.
+func TestWhatOtherPartsOfATableForbidIsNotCalledPossible(t *testing.T) {
+	const shown = "CREATE TABLE `t` (`id` varchar(100) NOT NULL, `a` varchar(9), `b` varchar(9), `n` int, " +
+		"`e` enum('é','e') COLLATE utf8mb4_bin, `v` vector(3) NOT NULL, PRIMARY KEY (`id`), FULLTEXT KEY `f` (`a`,`b`), " +
+		"CONSTRAINT `k` CHECK (`n` > 0 and `id` <> `a`)) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4"
+	for _, clauses := range []string{
+		"ADD FOREIGN KEY (n) REFERENCES p (n) ON UPDATE CASCADE", "ADD VECTOR INDEX (v)",
+		"MODIFY b varchar(9) CHARSET latin1", "MODIFY id varchar(100) COLLATE utf8mb4_unicode_ci",
+		"ADD x varchar(9) CHARSET latin1 DEFAULT '日本'", "ADD x vector(3) DEFAULT 'a'",
+		"CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci", "ADD FOREIGN KEY (e) REFERENCES t (id)",
+	} {
+		if c := changeOf(t, mariaDB123, shown, clauses); c.Rejection == nil && c.Algorithm != Unknown {
+			t.Errorf("%s: got %s", clauses, c.Algorithm)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package ddl
 
-import "cmp"
+import (
+	"cmp"
+	"strconv"
+)
 
 // constraints are the indexes and constraints that a statement adds.
 type constraints struct {
@@ -116,15 +119,22 @@ func (p *parser) indexOptions(x *Index) {
 		case p.accept("with parser", "key_block_size =", "key_block_size"):
 			p.value()
 			x.Options += expressionOf(p.since(from)).String()
-		case x.Kind == Vector && p.peek(1).is("="): // M and DISTANCE
-			p.name()
-			p.next()
-			p.value()
+		case x.Kind == Vector && p.peek(1).is("="):
+			p.vectorOption()
 			x.Options += expressionOf(p.since(from)).String()
 		default:
 			return
 		}
 	}
+}
+
+func (p *parser) vectorOption() {
+	name := p.name()
+	p.expect("=")
+	value := p.value()
+	neighbours, _ := strconv.Atoi(value) // 0 is out of range too
+	isM := among(name, "m") && 3 <= neighbours && neighbours <= 200
+	p.require(isM || among(name, "distance") && among(value, "euclidean", "cosine"))
 }
 
 func (p *parser) references(name string, columns []string) ForeignKey {

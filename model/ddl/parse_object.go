@@ -110,8 +110,9 @@ func (p *parser) trigger(s *Statement) {
 		return
 	}
 	p.expect("before", "after")
-	for more := true; more; more = p.server.since(120000, never) && p.accept("or") {
-		s.Object.Fires = append(s.Object.Fires, Kind(p.expect("insert", "update", "delete")))
+	s.Object.Fires = []Kind{p.event()}
+	for p.server.since(120000, never) && p.accept("or") {
+		s.Object.Fires = append(s.Object.Fires, p.event())
 	}
 	p.expect("on")
 	s.Tables = []Name{p.table()}
@@ -119,6 +120,8 @@ func (p *parser) trigger(s *Statement) {
 	p.require(!p.at("follows", "precedes"))
 	s.Object.Body = p.source(p.body())
 }
+
+func (p *parser) event() Kind { return Kind(p.expect("insert", "update", "delete")) }
 
 func (p *parser) routine(s *Statement) {
 	s.Kind = Routine

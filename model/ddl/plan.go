@@ -32,6 +32,7 @@ func (e *edit) plan() *plan {
 		p.copiesOfMySQL()
 	}
 	p.limitsOfBoth()
+	p.doubtCollations()
 	redefines := slices.ContainsFunc(p.columns, func(c columnClause) bool { return c.edit == nil && c.Generated == nil })
 	if p.before.Versioned && p.after.Versioned && (redefines || p.does(appendColumn, insertColumn, dropColumn, convertColumn)) &&
 		p.server.value("system_versioning_alter_history", "error") == "error" {

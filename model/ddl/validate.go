@@ -66,6 +66,9 @@ func (e *edit) validateColumns() {
 	var bytes int64
 	for _, c := range e.after.Columns {
 		e.validateCollation(c.Collation)
+		if v, constant := c.Constant(); constant && !c.canHold(v) {
+			e.reject(Invalid, "the DEFAULT of %s does not fit its type or character set", c.Name)
+		}
 		if c.class() == stringClass && !c.virtual() {
 			bytes += c.maxBytes()
 		}
@@ -148,6 +151,8 @@ func (e *edit) validateCollation(name string) {
 }
 
 func (e *edit) validateVector(x *Index) {
+	const longestKey = 256
+	key := e.clustered(e.after)
 	other := func(o Index) bool { return o.Kind == Vector && o.Name != x.Name }
 	switch c := e.after.Column(x.Parts[0].Column); {
 	case !e.server.since(vectorsSince, never):
@@ -158,6 +163,8 @@ func (e *edit) validateVector(x *Index) {
 		e.reject(Invalid, "a table can have only one VECTOR index")
 	case e.after.Partitioning != nil:
 		e.reject(Invalid, "a partitioned table cannot have a VECTOR index")
+	case key != nil && e.after.keyBytes(key.Parts...) > longestKey:
+		e.reject(Invalid, "beside a VECTOR index, the primary key can have only %d bytes", longestKey)
 	}
 }
 
@@ -171,6 +178,9 @@ func (e *edit) fitIndex(x *Index) {
 	if x.Kind == Fulltext {
 		if slices.ContainsFunc(t.Columns, func(c Column) bool { return among(c.Name, x.Columns()...) && !c.holdsText() }) {
 			e.reject(Invalid, "the FULLTEXT index %s would have a column without text", x.Name)
+		}
+		if len(t.collationsOf(x.Columns())) > 1 {
+			e.reject(Invalid, "the columns of the FULLTEXT index %s need the same collation", x.Name)
 		}
 		return
 	}

@@ -10,7 +10,9 @@ func (e *edit) validateForeignKeys() {
 		switch {
 		case e.after.Partitioning != nil:
 			e.reject(Invalid, "a partitioned table cannot have a foreign key")
-		case (checked || isNew) && !e.after.serves(k.Columns), checked && isOwnParent && !e.after.serves(k.Referred):
+		case checked && isOwnParent && !e.after.serves(k.Referred):
+			e.reject(Needed, "the foreign key %s needs an index on the columns that it refers to", k.Name)
+		case (checked || isNew) && !e.after.serves(k.Columns):
 			e.reject(Needed, "the foreign key %s lacks a column, or an index on its whole columns", k.Name)
 		case isNew && isOwnParent && !k.Fits(e.after, e.after):
 			e.reject(Invalid, "the foreign key %s needs columns of the same types and collations", k.Name)
@@ -23,15 +25,31 @@ func (e *edit) validateForeignKeys() {
 }
 
 func (e *edit) validateActions(k ForeignKey) {
+	changesChild := k.OnUpdate != "" || k.OnDelete == "set null"
 	for _, name := range k.Columns {
 		switch c := e.after.Column(name); {
 		case c == nil:
 		case !c.Nullable && among("set null", k.OnDelete, k.OnUpdate):
 			e.reject(Needed, "the foreign key %s sets %s to NULL, so that must allow it", k.Name, name)
-		case c.Generated != nil && (k.OnUpdate != "" || k.OnDelete == "set null"):
+		case changesChild && c.Generated != nil:
 			e.reject(Invalid, "the foreign key %s cannot change the generated column %s", k.Name, name)
+		case changesChild && slices.Concat(e.after.storedExpressions()...).mentions(name):
+			e.reject(Invalid, "the foreign key %s changes %s, so no CHECK or stored column can use that", k.Name, name)
 		}
 	}
+}
+
+// storedExpressions are those that hold for each stored row.
+func (t *Table) storedExpressions() (all []Expression) {
+	for _, k := range t.Checks {
+		all = append(all, k.Condition)
+	}
+	for _, c := range t.Columns {
+		if all = append(all, c.Check); c.Stored {
+			all = append(all, c.Generated)
+		}
+	}
+	return all
 }
 
 func (e *edit) validateTypesOf(k ForeignKey) {
@@ -56,19 +74,19 @@ func (s Server) KeepsForeignKey(old, now *Column) bool {
 	if old.Type != now.Type || old.Unsigned != now.Unsigned || old.Collation != now.Collation || old.Scale != now.Scale {
 		return false
 	}
-	const shortest = 255 // the most bytes whose number fits into one
-	extended := old.varying() && now.Length > old.Length && (old.maxBytes() > shortest) == (now.maxBytes() > shortest)
+	const oneByte = 255 // up to which the length of a value takes one
+	extended := old.varying() && now.Length > old.Length && (old.maxBytes() > oneByte) == (now.maxBytes() > oneByte)
 	return old.Length == now.Length || old.class() == integerClass || extended && !s.mariaDB()
 }
 
 // Fits reports whether InnoDB can compare the columns of a new key with those that it refers to.
 func (k *ForeignKey) Fits(child, parent *Table) bool {
-	return slices.EqualFunc(k.Columns, k.Referred, func(own, referred string) bool {
+	return parent.Partitioning == nil && slices.EqualFunc(k.Columns, k.Referred, func(own, referred string) bool {
 		switch a, b := child.Column(own), parent.Column(referred); {
 		case a == nil || b == nil:
 			return false
 		case a.class() == listClass || b.class() == listClass: // an ENUM is stored as a number
-			return true
+			return a.class() != stringClass && b.class() != stringClass && a.class() != blobClass
 		case a.class() == stringClass && b.class() == stringClass:
 			return a.Collation == b.Collation
 		default:
