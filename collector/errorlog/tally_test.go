@@ -107,3 +107,15 @@ func TestALineOfEveryMinuteDoesNotPushOutARareOne(t *testing.T) {
 		t.Errorf("kept: %v, in %d rows", kept, len(tally.rows))
 	}
 }
+
+func TestAPeriodCountsItsLinesToTheSecond(t *testing.T) {
+	start := time.Date(2026, 5, 4, 10, 0, 0, 0, time.UTC)
+	var log strings.Builder
+	for second := range 90 {
+		log.WriteString(start.Add(time.Duration(second)*time.Second).Format(time.DateTime) + " 0 [Warning] Slow disk\n")
+	}
+	got := Count(log.String(), time.UTC, false).Patterns(start.Add(50*time.Second), start.Add(69*time.Second))
+	if len(got) != 1 || got[0].Count != 20 {
+		t.Errorf("want 20 lines, got %+v", got)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
 	"github.com/galeratop/galeratop/model"
@@ -22,16 +23,17 @@ type end struct {
 	role          string // in TLS
 	// isStrict is set if its scripts abort where they cannot encrypt. Those also know options for each role.
 	isStrict bool
+	now      time.Time
 }
 
 func (c *analysis) ownEnd() end {
 	isStrict := galera.InsistsOnEncryption(c.Around.Build.Release)
-	return end{&c.Around.Transfer.Value, "its own host", c.option("wsrep_sst_method"), "server", isStrict}
+	return end{&c.Around.Transfer.Value, "its own host", c.option("wsrep_sst_method"), "server", isStrict, c.Around.At}
 }
 
 func (c *analysis) endOf(d *Donor) end {
 	isStrict := galera.InsistsOnEncryption(d.Sample.Server.Release)
-	return end{&d.Transfer.Value, d.Name, c.option("wsrep_sst_method"), "client", isStrict}
+	return end{&d.Transfer.Value, d.Name, c.option("wsrep_sst_method"), "client", isStrict, c.Around.At}
 }
 
 func (e end) option(name string) string {
@@ -151,7 +153,7 @@ func (e end) fileLacks(verifies bool) []lack {
 	if chain == nil || roots == nil {
 		return []lack{notChecked("whether the SST script accepts "+own+" on "+e.where, "it cannot be read")}
 	}
-	if why := whyUntrusted(chain, roots); why != "" {
+	if why := whyUntrusted(chain, roots, e.now); why != "" {
 		return aborts("the SST script refuses "+own+" on "+e.where+", which "+why,
 			"Give the transfer valid files of its own: tcert, tkey and tca under [sst].")
 	}
@@ -159,7 +161,7 @@ func (e end) fileLacks(verifies bool) []lack {
 }
 
 // whyUntrusted foresees openssl verify, which also takes the authorities of the system. It returns "" in doubt.
-func whyUntrusted(chain, authorities []*x509.Certificate) string {
+func whyUntrusted(chain, authorities []*x509.Certificate, now time.Time) string {
 	roots, err := x509.SystemCertPool()
 	if err != nil {
 		roots = x509.NewCertPool()
@@ -172,7 +174,7 @@ func whyUntrusted(chain, authorities []*x509.Certificate) string {
 		between.AddCert(c)
 	}
 	_, err = chain[0].Verify(x509.VerifyOptions{
-		Roots: roots, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
+		Roots: roots, Intermediates: between, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
 	})
 	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
 	isOldHash := chain[0].SignatureAlgorithm == x509.SHA1WithRSA // which only Go refuses

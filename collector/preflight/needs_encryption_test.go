@@ -1,9 +1,15 @@
 package preflight
 
 import (
+	"context"
+	"io"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/host"
+	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -53,6 +59,43 @@ func TestAJoinNeedsWhatTheScriptsEncryptWith(t *testing.T) {
 		{"a missing key", []change{rsync, forClients, allSST("ssl_mode", "DISABLED"), noKey}, Fails, "sst-encryption"},
 		{"but needs it if told", []change{allSST("ssl_mode", "REQUIRED")}, Fails, "sst-encryption"},
 	})
+}
+
+func TestRsyncVerifiesTheCertificateEvenIfItEncryptsNothing(t *testing.T) {
+	late, past := needsNoon.AddDate(0, 1, 0), needsNoon.Add(-time.Hour)
+	ca, other := certtest.Issue(t, "ca", late, nil), certtest.Issue(t, "other", late, nil)
+	with := func(own *certtest.Pair) []change {
+		files := map[string]host.TLSFile{"/c": {Certificates: certtest.Chain(own)}, "/a": {Certificates: certtest.Chain(ca)}}
+		return []change{
+			option("wsrep_sst_method", "rsync"),
+			allSST("ssl_cert", "/c", "ssl_key", "/k", "ssl_ca", "/a", "ssl_mode", "DISABLED"),
+			func(f *Facts) { f.Around.Transfer.Value.Files = files },
+		}
+	}
+	checkNeedCases(t, []needCase{
+		{"its own authority", with(certtest.Issue(t, "db", late, ca)), JoinIST, "forecast"},
+		{"that of the clients", with(certtest.Issue(t, "db", late, other)), Fails, "sst-encryption"},
+		{"expired", with(certtest.Issue(t, "db", past, ca)), Fails, "sst-encryption"},
+	})
+}
+
+func TestTheScriptsReadTheGroupsOfTheServerFirstAndThenSST(t *testing.T) {
+	groups := map[string]string{
+		"--mysqld": "--ssl-cert=c.pem\n", "sst": "--ssl-cert=\n--ssl-key=k.pem\n", "mariabackup": "--ssl-mode=DISABLED\n",
+	}
+	through := func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
+		var text strings.Builder
+		for _, word := range argv {
+			text.WriteString(groups[word])
+		}
+		_, err := io.WriteString(stdout, text.String())
+		return 0, err
+	}
+	way := transport.Transport{Prefix: []string{"ssh", "{host}"}, Through: through}
+	got := host.ReadTransfer(t.Context(), way, "db1", host.Facts{Flavour: model.FlavourMariaDB}).Value.TLS
+	if got["ssl_cert"] != "c.pem" || got["ssl_key"] != "k.pem" || got["ssl_mode"] != "" {
+		t.Errorf("got %q", got)
+	}
 }
 
 func TestAJoinNeedsTheServerProtocolOfTheGroup(t *testing.T) {

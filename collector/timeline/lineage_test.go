@@ -200,3 +200,29 @@ func TestAJoinerIsInTheViewThatCameWithItsSST(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+func TestNoHoleThatBeginsWithinAViewMakesAFork(t *testing.T) {
+	db1, db2, db3 := trio(false)
+	for _, l := range []*log{db1, db2, db3} {
+		l.at(60).view(21, "db1", "db2", "db3").at(600).say("Note", "InnoDB: still here")
+	}
+	lines := slices.Collect(strings.Lines(db2.String()))
+	for from := range len(lines) - 1 {
+		holed := text("db2.log", strings.Join(lines[:from], "")+lines[len(lines)-1])
+		for _, c := range read(t, Options{}, db1.source(), holed, db3.source()).Conclusions {
+			if c.Topic == TopicParted || c.Topic == TopicTwoGroups {
+				t.Errorf("without the lines from %d on: %s", from, c.Text)
+			}
+		}
+	}
+}
+
+func TestALogThatEndsCutOffDoesNotDisproveASplitBrain(t *testing.T) {
+	db1, db2, db3 := trio(false)
+	db1.at(60).view(21, "db1", "db2").at(600).stop(50)
+	db2.at(60).view(21, "db1", "db2").at(600).stop(50)
+	db3.at(60).cutOff(20).at(500).say("Note", "InnoDB: still here")
+	parting(t, readLogs(t, db1, db2, db3), TopicUndecided)
+	db3.at(510).start(20)
+	parting(t, readLogs(t, db1, db2, db3), TopicNoParting)
+}

@@ -88,7 +88,7 @@ func Untouched(facts []Fact) Position {
 func Unaccounted(facts []Fact) (cutOff *Fact) {
 	for i, f := range facts {
 		isOutside := f.Kind == Viewed && !f.View.Primary
-		showsData := slices.Contains([]Kind{Closed, Recovered, Loaded, Behind}, f.Kind) && f.Position.Seqno >= 0
+		showsData := slices.Contains([]Kind{Closed, Recovered, Loaded, Positioned, Behind}, f.Kind) && f.Position.Seqno >= 0
 		switch {
 		case cutOff == nil && isOutside && f.View.Own >= 0 && f.View.Exact():
 			cutOff = &facts[i]
