@@ -114,6 +114,17 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 	}
 }
 
+func TestTheBootstrapAfterAMarkSurvivesANewSnapshot(t *testing.T) {
+	m := allDown()
+	m.grastate(1).SafeToBootstrap = false
+	p := m.plan(actions.Session{}, MarkAndBootstrap)
+	subject := p.Subject.(*hostSubject)
+	subject.addReadings(asMarked(*subject.Reading(subject.order.Node)))
+	if rest := replan(m.Snapshot, actions.Session{}, p, 1); rest.Refusal() != "" || m.grastate(1).SafeToBootstrap {
+		t.Errorf("refused: %q; the shared reading is marked: %t", rest.Refusal(), m.grastate(1).SafeToBootstrap)
+	}
+}
+
 func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 	m := newMachines()
 	m.stop(1, 990)

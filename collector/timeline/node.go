@@ -72,10 +72,7 @@ func nodesOf(files []*file) []*node {
 	for _, n := range nodes {
 		slices.SortStableFunc(n.files, byAge)
 		n.events = n.merged()
-		n.facts = make([]history.Fact, len(n.events))
-		for i, e := range n.events {
-			n.facts[i] = e.Fact()
-		}
+		n.facts = factsOf(n.events)
 		if slices.ContainsFunc(n.files, named) {
 			n.name = cmp.Or(n.name, n.logged)
 		}
@@ -83,6 +80,14 @@ func nodesOf(files []*file) []*node {
 	nameByFiles(nodes)
 	slices.SortStableFunc(nodes, func(a, b *node) int { return humanize.CompareNatural(a.name, b.name) })
 	return nodes
+}
+
+func factsOf(events []*event) []history.Fact {
+	facts := make([]history.Fact, len(events))
+	for i, e := range events {
+		facts[i] = e.Fact()
+	}
+	return facts
 }
 
 func byAge(a, b *file) int { return cmp.Or(a.first.Compare(b.first), cmp.Compare(a.name, b.name)) }

@@ -168,6 +168,16 @@ func (e *edit) validateVector(x *Index) {
 	}
 }
 
+func (e *edit) validateFulltext(x *Index) {
+	lacksText := func(c Column) bool { return among(c.Name, x.Columns()...) && !c.holdsText() }
+	if slices.ContainsFunc(e.after.Columns, lacksText) {
+		e.reject(Invalid, "the FULLTEXT index %s would have a column without text", x.Name)
+	}
+	if len(e.after.collationsOf(x.Columns())) > 1 {
+		e.reject(Invalid, "the columns of the FULLTEXT index %s need the same collation", x.Name)
+	}
+}
+
 // fitIndex does what the server does about an index that is too long.
 func (e *edit) fitIndex(x *Index) {
 	t := e.after
@@ -176,12 +186,7 @@ func (e *edit) fitIndex(x *Index) {
 		return
 	}
 	if x.Kind == Fulltext {
-		if slices.ContainsFunc(t.Columns, func(c Column) bool { return among(c.Name, x.Columns()...) && !c.holdsText() }) {
-			e.reject(Invalid, "the FULLTEXT index %s would have a column without text", x.Name)
-		}
-		if len(t.collationsOf(x.Columns())) > 1 {
-			e.reject(Invalid, "the columns of the FULLTEXT index %s need the same collation", x.Name)
-		}
+		e.validateFulltext(x)
 		return
 	}
 	maxKeyBytes := either(t.Engine == "myisam", 1000, 3072)

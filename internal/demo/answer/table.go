@@ -110,12 +110,11 @@ func init() {
 		"innodb_sys_tables":         {columns: dictionaryColumns, rows: relationRows},
 		"innodb_tables":             {columns: dictionaryColumns, rows: relationRows},
 
-		"show status":         {columns: statusColumns, rows: statusTableRows, fixed: true},
-		"show variables":      {columns: variableColumns, rows: variableTableRows, fixed: true},
-		"system_variables":    {columns: settingColumns, rows: variableTableRows},
-		"persisted_variables": {columns: settingColumns, rows: noRows},
-		"variables_info":      {columns: settingColumns, rows: variableTableRows},
-
+		"show status":           {columns: statusColumns, rows: statusTableRows, fixed: true},
+		"show variables":        {columns: variableColumns, rows: variableTableRows, fixed: true},
+		"system_variables":      {columns: settingColumns, rows: variableTableRows},
+		"persisted_variables":   {columns: settingColumns, rows: noRows},
+		"variables_info":        {columns: settingColumns, rows: variableTableRows},
 		"wsrep_cluster_members": {columns: memberColumns, rows: func(s *Session) []any { return list(s.Node.Members...) }},
 		"disks":                 {columns: diskColumns, rows: func(s *Session) []any { return disks(s.Node) }},
 
