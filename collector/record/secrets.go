@@ -15,6 +15,7 @@ func hideSecrets(slow *model.Slow) {
 	if s := slow.Settings; s != nil {
 		for name, a := range s.Rows {
 			a.Value, a.Default = secret.Value(name, a.Value), secret.Value(name, a.Default)
+			a.Persisted = secret.Value(name, a.Persisted)
 			s.Rows[name] = a
 		}
 	}

@@ -138,7 +138,7 @@ var mayBeEmpty = map[string]bool{
 	"commit times": true, "oldest binary log": true,
 	"newest binary log": true, "heartbeat tables": true, "registered replicas": true,
 	"lock timeouts": true, "failed digests": true, "refused accounts": true, "account limits": true,
-	"last errors": true, "scheduled events": true,
+	"last errors": true, "scheduled events": true, "persisted settings": true,
 }
 
 func TestEveryCollectorStatementWorksOnBothFlavours(t *testing.T) {

@@ -293,6 +293,7 @@ func (r *Redactor) slow(s *model.Slow) {
 		for name, a := range v.Rows {
 			a.By = r.User(a.By)
 			a.Value, a.Default = MaskSetting(name, a.Value), MaskSetting(name, a.Default)
+			a.Persisted = MaskSetting(name, a.Persisted)
 			v.Rows[name] = a
 		}
 	}

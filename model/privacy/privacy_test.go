@@ -21,7 +21,7 @@ var public = []string{
 	"Snapshot.Cluster", "Snapshot.Home", "Finding.Cluster", "Node.ID", "Node.Name", "Node.Address", "Node.Link", "Node.Aliases", "Node.FedBy", "Failure.Kind",
 	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogPosition.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
 	"Process.DB", "Process.Command", "Processes.Grant", "Reading.Grant", "Variables.Values", "Settings.Rows",
-	"Assignment.Value", "Assignment.Default", "Assignment.Origin", "Assignment.Path",
+	"Assignment.Value", "Assignment.Default", "Assignment.Persisted", "Assignment.Origin", "Assignment.Path",
 	"Transaction.State", "Transactions.Keyless", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind",
 	"Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
 	"Finding.Cause", "Finding.Grade", "Rival.", "Lowering.Reason", "Outage.Probe",

@@ -81,6 +81,7 @@ if [ "$1" = sh ]; then echo "Sorry, user galeratop is not allowed to execute '$1
 printf '%s\n' "$as $*" >>`+log+`
 case "$*" in
 "date +%z") echo +0000;;
+*"--mysqld sst "*) echo --ssl-mode=DISABLED;;
 ps*) if [ -e `+log+`.run ]; then echo "7 S mariadbd"; fi; echo "1 Ss init"; echo "40 S garbd";;
 "readlink "*) echo /var/lib/mysql;;
 "ls -1A /var/lib/mysql")
