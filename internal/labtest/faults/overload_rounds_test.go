@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"flag"
 	"fmt"
 	"math"
@@ -19,6 +20,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit"
@@ -146,6 +149,7 @@ type shop struct {
 	proxy    *proxysql.ProxySQL // in its place, or nil
 	weight   int                // of the storm's statement
 	calm     float64            // checkouts in a window
+	cutAt    time.Time          // when the test itself closed all connections at the balancer
 }
 
 // share returns the checkouts of the last window, as a share of the calm ones.
@@ -388,7 +392,7 @@ func (s *shop) checkOrders(t *testing.T, p *person) {
 			db.IsServerError(end.err, lockTimeout) || db.IsServerError(end.err, notReady) ||
 			(db.IsServerError(end.err, poolTimeout) && end.waited >= 10*time.Second) // our rule shortens that
 		switch {
-		case !hasEnded, notOurs, calls <= 1 && carts == 1 && payments == 1:
+		case !hasEnded, notOurs, s.hasCut(end), calls <= 1 && carts == 1 && payments == 1:
 		case calls == 0 && kindOf(own) == noTransaction && failsRequests:
 		default:
 			t.Errorf("a client of kind %d has committed %d starts of a CALL, %d carts and %d payments, after: %v",
@@ -396,6 +400,11 @@ func (s *shop) checkOrders(t *testing.T, p *person) {
 		}
 	}
 	must(t, rows.Err())
+}
+
+// hasCut reports whether a request has lost its connection to the test's own failover, which halves orders too.
+func (s *shop) hasCut(end outcome) bool {
+	return errors.Is(end.err, mysql.ErrInvalidConn) && end.at.After(s.cutAt) && end.at.Sub(s.cutAt) < time.Second
 }
 
 // kind is the name under which the score of a round is listed.
@@ -440,6 +449,7 @@ func (o overload) judgeSteps(p *person, end string) {
 
 // failOver sends all clients to the second node, where the kills must keep the checkout alive without another key.
 func (s *shop) failOver(t *testing.T, before float64) {
+	s.cutAt = time.Now()
 	s.balancer.Do("set server galera/db1 state maint; shutdown sessions server galera/db1")
 	time.Sleep(10 * time.Second)
 	after := s.witness()
