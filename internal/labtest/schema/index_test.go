@@ -121,8 +121,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 		func(n *cluster.Node) bool { return strings.Contains(f.Held(), n.Name) })
 	// The spare goes first. HAProxy sends clients to the other until its check fails, which is reason for a return.
 	slices.Reverse(others)
-	actiontest.Must(t, others[0].Stop(t.Context()))
-	await("a wait", func() bool { return strings.Contains(out.String(), others[0].Name+" does not answer") })
+	labtest.Exec(t, others[0], "SET GLOBAL wsrep_desync = ON") // the change waits for that, but not for a dead node
+	await("a wait", func() bool { return strings.Contains(out.String(), others[0].Name+" is Primary, Donor") })
 	if f.Held() == "" {
 		t.Error("it was returned while clients had another node")
 	}
@@ -134,9 +134,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 		defer func() { _ = db.Close() }()
 		return db.PingContext(t.Context()) == nil
 	})
-	for _, n := range others {
-		actiontest.Must(t, n.Start(t.Context()))
-	}
+	actiontest.Must(t, others[1].Start(t.Context()))
+	labtest.Exec(t, others[0], "SET GLOBAL wsrep_desync = OFF")
 	actiontest.Must(t, <-ended)
 	if has, held := nodesWith(t, c, "shop.t", "by_a"), f.Held(); has != "db1 db2 db3" || held != "" {
 		t.Errorf("the index is on %q; out afterwards: %q", has, held)
