@@ -37,14 +37,19 @@ func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Tabl
 
 // checkNames knows that the names of foreign keys are unique in a database, until MariaDB 12.1.
 func (m *migration) checkNames(ctx context.Context, r *Result, t *table, keys []ddl.ForeignKey) {
-	if len(keys) == 0 || m.defaults.Flavour == model.FlavourMariaDB && m.defaults.Release >= 120100 {
+	namesArePerTable := m.defaults.Flavour == model.FlavourMariaDB && m.defaults.Release >= 120100
+	if namesArePerTable {
 		return
 	}
 	for _, k := range keys {
 		same := func(other ddl.ForeignKey) bool {
 			return strings.EqualFold(other.Name, k.Name) && other.Child.Schema == t.name.Schema
 		}
-		stored, _ := m.storedKeys(ctx, same) // children tells of that error
+		stored, err := m.storedKeys(ctx, same)
+		if err != nil {
+			r.note(NotRead, Unknown, "the names of other foreign keys cannot be read: %v", err)
+			return
+		}
 		for _, other := range stored {
 			m.table(ctx, other.Child) // so that it is among m.tables
 		}

@@ -39,6 +39,7 @@ func offline(t testing.TB) *migration {
 		m.replace(ddl.Name{Schema: "app", Table: name}, &table{err: catalog.ErrMissing})
 	}
 	m.collations["app"], m.programs["app"], m.grammar = "utf8mb4_general_ci", nil, lenient{}
+	m.foreignKeys = func() ([]ddl.ForeignKey, error) { return nil, nil }
 	return m
 }
 
@@ -178,6 +179,26 @@ var migrations = []struct{ sql, want string }{
 	{"INSERT INTO big VALUES (1, -2147483648), (2, '7')", "harmless untried"},
 	{"INSERT INTO big VALUES (1)", "dangerous rejected"},
 	{"CREATE TABLE a (PRIMARY KEY (x)) AS SELECT id AS x FROM big LIMIT 5; ALTER TABLE a ADD y int AFTER x", "harmless"},
+}
+
+func TestTheNameOfAForeignKeyMustBeKnownToBeFree(t *testing.T) {
+	const body = " (id int PRIMARY KEY, CONSTRAINT k FOREIGN KEY (id) REFERENCES big (id));"
+	unread := offline(t)
+	unread.foreignKeys = nil
+	for _, c := range []struct {
+		m         *migration
+		sql, want string
+	}{
+		{offline(t), "CREATE TABLE a" + body, "harmless"},
+		{offline(t), "CREATE TABLE a" + body + "CREATE TABLE b" + body, "dangerous rejected"},
+		{unread, "CREATE TABLE a" + body, "unknown not-read"},
+	} {
+		report, err := c.m.judge(t.Context(), script.Split(c.sql))
+		must(t, err)
+		if got := outcome(report); got != c.want {
+			t.Errorf("%s\n%s, not %s", c.sql, got, c.want)
+		}
+	}
 }
 
 func TestAStatementIsJudgedOnWhatTheEarlierOnesLeave(t *testing.T) {

@@ -104,14 +104,19 @@ func cleanName(name string) string {
 
 // isCut reports whether a Primary view lacks members. What is left of it would look like another view.
 func (b *viewBlock) isCut() bool {
-	return b.view.Primary && (len(b.view.Members) == 0 || b.size > 0 && len(b.view.Members) != b.size)
+	listed := len(b.view.Members)
+	miscounted := b.size > 0 && listed != b.size
+	return b.view.Primary && (listed == 0 || miscounted)
 }
 
 // endView completes the view being read, if any.
 func (p *reader) endView() {
 	b := p.block
 	p.block = nil
-	if b == nil || b.view == nil || b.view.UUID == "" || b.isCut() {
+	if b == nil || b.view == nil {
+		return
+	}
+	if b.view.UUID == "" || b.isCut() {
 		return
 	}
 	b.view.Size = len(b.view.Members)

@@ -54,5 +54,8 @@ func (r *Reader) isMissing(file string) bool {
 		return false
 	}
 	dir := path.Dir(file)
-	return Exists(r.ctx, r.transport, r.host, dir+"/.").Value || dir != file && r.isMissing(dir)
+	if mayEnter := Exists(r.ctx, r.transport, r.host, dir+"/.").Value; mayEnter {
+		return true
+	}
+	return dir != file && r.isMissing(dir)
 }

@@ -67,7 +67,8 @@ func (e end) hasStunnel() bool { return slices.Contains(e.Programs.Value, "stunn
 
 // tunnels reports whether rsync goes through stunnel. An older script goes on in clear text without that.
 func (e end) tunnels() bool {
-	wanted := e.asksForTLS() || e.mode() == "" && (e.hasAuthority() || e.hasPair())
+	impliedByFiles := e.mode() == "" && (e.hasAuthority() || e.hasPair())
+	wanted := e.asksForTLS() || impliedByFiles
 	return wanted && (e.hasStunnel() || e.isStrict)
 }
 

@@ -29,7 +29,8 @@ func (p *plan) copiesOfMariaDB() {
 		"the table has a long unique index, whose hidden hash column is made anew")
 	p.raise(p.before.Partitioning != nil && p.does(repeatIndex, changeKey), copying,
 		p.said(repeatIndex, changeKey)+", in a partitioned table")
-	p.raise((p.before.has(Vector) || p.after.has(Vector)) && p.cost > instant && !p.only(setStorage), copying,
+	hasVector := p.before.has(Vector) || p.after.has(Vector)
+	p.raise(hasVector && p.cost > instant && !p.only(setStorage), copying,
 		p.reason+", which needs a copy beside a VECTOR index")
 	built := &Table{Indexes: p.builds}
 	p.raise(p.before.Versioned && (built.has(Fulltext) || built.has(Spatial)), copying,

@@ -154,10 +154,12 @@ func (e *edit) validateVector(x *Index) {
 	const longestKey = 256
 	key := e.clustered(e.after)
 	other := func(o Index) bool { return o.Kind == Vector && o.Name != x.Name }
-	switch c := e.after.Column(x.Parts[0].Column); {
+	c := e.after.Column(x.Parts[0].Column)
+	isVector := c != nil && c.Type == "vector" && !c.Nullable
+	switch {
 	case !e.server.since(vectorsSince, never):
 		e.reject(Invalid, "this release has no VECTOR index")
-	case c == nil || len(x.Parts) > 1 || c.Type != "vector" || c.Nullable:
+	case !isVector, len(x.Parts) > 1:
 		e.reject(Invalid, "the VECTOR index %s needs one column of the type VECTOR NOT NULL", x.Name)
 	case slices.ContainsFunc(e.after.Indexes, other):
 		e.reject(Invalid, "a table can have only one VECTOR index")

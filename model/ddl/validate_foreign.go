@@ -71,7 +71,8 @@ func (k *ForeignKey) columnsInChild() []string {
 
 // KeepsForeignKey reports whether a column may change in this way while a foreign key is on it, or refers to it.
 func (s Server) KeepsForeignKey(old, now *Column) bool {
-	if old.Type != now.Type || old.Unsigned != now.Unsigned || old.Collation != now.Collation || old.Scale != now.Scale {
+	sameType := old.Type == now.Type && old.Unsigned == now.Unsigned && old.Scale == now.Scale
+	if !sameType || old.Collation != now.Collation {
 		return false
 	}
 	const oneByte = 255 // up to which the length of a value takes one
