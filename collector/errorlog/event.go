@@ -58,6 +58,36 @@ type Event struct {
 	Run      *Run
 }
 
+// OwnName returns what the event calls the node that logged it, or "".
+func (e *Event) OwnName() string {
+	name := ""
+	switch v := e.View; {
+	case e.Kind == Summary:
+		name = e.Run.Name
+	case v != nil && v.Own >= 0 && v.Own < len(v.Members):
+		name = v.Members[v.Own].Name
+	}
+	if name == "unspecified" {
+		return ""
+	}
+	return name
+}
+
+// SharedNames returns the names that the event gives to several members of a Primary Component.
+func (e *Event) SharedNames() (shared []string) {
+	if e.Kind != Viewed || !e.View.Primary {
+		return nil
+	}
+	seen := map[string]bool{}
+	for _, m := range e.View.Members {
+		if seen[m.Name] {
+			shared = append(shared, m.Name)
+		}
+		seen[m.Name] = true
+	}
+	return shared
+}
+
 // Server is what a server says about itself when it starts.
 type Server struct {
 	Version string

@@ -167,6 +167,9 @@ func (r *Reader) Span() (from, to time.Time) {
 // End returns the time of the snapshot that was recorded last. It is not the latest if the clock was set back.
 func (r *Reader) End() time.Time { return r.parts[len(r.parts)-1].To }
 
+// Growing reports whether the recording ends so recently that its writer may hold back more.
+func (r *Reader) Growing() bool { return time.Since(r.End()).Abs() < partSpan+partSpan/2 }
+
 // find returns the index of the first part that contains t, or else of the one that begins soonest after it, or else
 // the number of parts. A zero t is the beginning.
 func (r *Reader) find(t time.Time) int {

@@ -191,7 +191,8 @@ func Read(ctx context.Context, sources []Source, o Options) (*Account, error) {
 	partings := lines.partings()
 	told := slices.Concat(s.failures(), s.failedTransfers(), s.votes())
 	told = slices.Concat(told, s.looseErrors(told), s.warnings(a.Entries))
-	a.Conclusions = slices.Concat(told, s.links(), partings, lines.ending(partings), lines.clocks(), s.gaps())
+	a.Conclusions = slices.Concat(told, lines.links(), partings, lines.ending(partings), lines.clocks(),
+		s.gaps(lines.absent()))
 	a.Interruptions = together(s.interruptions(partings))
 	return a, nil
 }

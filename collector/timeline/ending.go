@@ -182,14 +182,14 @@ func (l *lineage) skew(a, b *node) (skew time.Duration, known bool) {
 }
 
 // gaps tells what the logs do not cover.
-func (s *study) gaps() (out []Conclusion) {
+func (s *study) gaps(absent string) (out []Conclusion) {
 	add := func(format string, args ...any) {
 		out = append(out, Conclusion{Topic: TopicGap, Level: model.LevelNotice, Text: fmt.Sprintf(format, args...)})
 	}
 	for _, text := range s.Missing {
 		add("%s", model.Printable(text, 600))
 	}
-	if absent := s.absent(); absent != "" && len(s.Missing) == 0 {
+	if absent != "" && len(s.Missing) == 0 {
 		add("There is no log of %s.", absent)
 	}
 	var unnamed, zoneless []string

@@ -167,8 +167,12 @@ var failureVerbs = map[Topic]string{
 func (s *study) wordFailure(c *Conclusion, r *reason, mended time.Time) {
 	c.Level, c.Evidence = model.LevelCritical, r.evidence
 	c.Text = fmt.Sprintf("%s %s %s: %s.", c.Nodes[0], failureVerbs[r.topic], s.when(c), r.text)
-	if r.topic == TopicKilled && c.Count == 1 { // the time is that of its last event
+	switch { // A killed server logs no end, so the times are those of its last events.
+	case r.topic == TopicKilled && c.Count == 1:
 		c.Text = fmt.Sprintf("%s went down some time after %s: %s.", c.Nodes[0], s.stamp(c.At), r.text)
+	case r.topic == TopicKilled:
+		c.Text = fmt.Sprintf("%s went down %d times, first some time after %s and last some time after %s: %s.",
+			c.Nodes[0], c.Count, s.stamp(c.At), s.stampAfter(c.Until, c.At), r.text)
 	}
 	c.setCause(r.cause)
 	if !mended.IsZero() {

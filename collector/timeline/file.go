@@ -119,7 +119,7 @@ func (r *reading) readEvents(ctx context.Context, s *Source) error {
 			r.zone = e.At.Location()
 		}
 		f := fileOf(e.Container)
-		if name := ownName(&e); name != "" && name != f.node && s.Node == "" {
+		if name := e.OwnName(); name != "" && name != f.node && s.Node == "" {
 			f = r.rename(f, name)
 			files[e.Container] = f
 		}
@@ -130,7 +130,7 @@ func (r *reading) readEvents(ctx context.Context, s *Source) error {
 
 // rename names the node of a file. If it had another name and time has gone back, two logs were put into one file.
 func (r *reading) rename(f *file, name string) *file {
-	for i := len(f.events) - 1; i > 0 && f.node != "" && !f.source.Fetched && ownName(&f.events[i].Event) == ""; i-- {
+	for i := len(f.events) - 1; i > 0 && f.node != "" && !f.source.Fetched && f.events[i].OwnName() == ""; i-- {
 		if !f.events[i].At.Before(f.events[i-1].At.Add(-time.Second)) {
 			continue
 		}
@@ -211,20 +211,6 @@ func (f *file) cover(x *errorlog.Extent, r *reading) {
 	if r.zone == nil && !f.first.IsZero() {
 		r.zone = f.first.Location()
 	}
-}
-
-func ownName(e *errorlog.Event) string {
-	name := ""
-	switch v := e.View; {
-	case e.Kind == errorlog.Summary:
-		name = e.Run.Name
-	case v != nil && v.Own >= 0 && v.Own < len(v.Members):
-		name = v.Members[v.Own].Name
-	}
-	if name == "unspecified" {
-		return ""
-	}
-	return name
 }
 
 func (f *file) isLog() bool {

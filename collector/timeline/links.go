@@ -9,7 +9,6 @@ import (
 	"github.com/galeratop/galeratop/collector/errorlog"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/history"
 )
 
 const (
@@ -36,10 +35,10 @@ func (b *linkBreak) pair() [2]string {
 }
 
 // links tells which members had no direct connection, and whose connection kept breaking.
-func (s *study) links() (out []Conclusion) {
+func (l *lineage) links() (out []Conclusion) {
 	var all []linkBreak
-	for _, n := range s.nodes {
-		all = append(all, s.breaksOf(n)...)
+	for _, n := range l.nodes {
+		all = append(all, l.breaksOf(n)...)
 	}
 	slices.SortStableFunc(all, func(a, b linkBreak) int { return a.At.Compare(b.At) })
 	for len(all) > 0 {
@@ -47,9 +46,9 @@ func (s *study) links() (out []Conclusion) {
 		isOther := func(b linkBreak) bool { return b.pair() != pair }
 		breaks := slices.DeleteFunc(slices.Clone(all), isOther)
 		all = slices.DeleteFunc(all, func(b linkBreak) bool { return !isOther(b) })
-		found := slices.Concat(s.relayed(breaks), s.breaking(breaks))
+		found := slices.Concat(l.relayed(breaks), l.breaking(breaks))
 		if len(found) == 0 {
-			found = s.unanswered(breaks[len(breaks)-1])
+			found = l.unanswered(breaks[len(breaks)-1])
 		}
 		out = append(out, found...)
 	}
@@ -73,7 +72,7 @@ func sharedEnd(links []Conclusion) string {
 	return shared[0]
 }
 
-func (s *study) breaksOf(n *node) (all []linkBreak) {
+func (l *lineage) breaksOf(n *node) (all []linkBreak) {
 	for _, e := range n.events {
 		if e.Kind != errorlog.Summary {
 			continue
@@ -82,33 +81,31 @@ func (s *study) breaksOf(n *node) (all []linkBreak) {
 		if e.Run.End == errorlog.Unended {
 			end = e.file.last
 		}
-		if e.Run.End == errorlog.Unended && slices.Contains(s.Running, n.name) {
-			end = cmp.Or(s.Now, end)
+		if e.Run.End == errorlog.Unended && slices.Contains(l.Running, n.name) {
+			end = cmp.Or(l.Now, end)
 		}
-		for _, l := range e.Run.Links {
-			until := cmp.Or(l.Until, end)
-			if s.wanted(until) && (s.until.IsZero() || l.At.Before(s.until)) {
-				at := &event{Event: errorlog.Event{Line: l.Line}, file: e.file}
-				all = append(all, linkBreak{l, n.name, s.peerName(&l), until.Sub(l.At), s.quote(n, at)})
+		for _, link := range e.Run.Links {
+			until := cmp.Or(link.Until, end)
+			if l.wanted(until) && (l.until.IsZero() || link.At.Before(l.until)) {
+				at := &event{Event: errorlog.Event{Line: link.Line}, file: e.file}
+				all = append(all, linkBreak{link, n.name, l.peerName(&link), until.Sub(link.At), l.quote(n, at)})
 			}
 		}
 	}
 	return all
 }
 
-// peerName looks through all views, since one without quorum has no names.
-func (s *study) peerName(l *errorlog.BrokenLink) string {
-	for _, n := range s.nodes {
-		for _, e := range n.events {
-			for _, m := range cmp.Or(e.View, &history.Membership{}).Members {
-				named := m.Name != "" && m.Name != "unspecified"
-				if named && l.Peer.UUID != "" && strings.HasPrefix(m.UUID, l.Peer.UUID) {
-					return m.Name
-				}
+// peerName looks through all Primary views, since one without quorum has no names.
+func (l *lineage) peerName(link *errorlog.BrokenLink) string {
+	for _, v := range l.Views {
+		for _, m := range v.Members {
+			named := m.Name != "" && m.Name != "unspecified"
+			if named && link.Peer.UUID != "" && strings.HasPrefix(m.UUID, link.Peer.UUID) {
+				return m.Name
 			}
 		}
 	}
-	return l.Address[strings.LastIndexByte(l.Address, '/')+1:]
+	return link.Address[strings.LastIndexByte(link.Address, '/')+1:]
 }
 
 func (s *study) relayed(breaks []linkBreak) []Conclusion {

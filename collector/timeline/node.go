@@ -106,12 +106,8 @@ func sharedNames(files []*file) map[string]bool {
 	shared := map[string]bool{}
 	for _, f := range files {
 		for _, e := range f.events {
-			if e.Kind != errorlog.Viewed || !e.View.Primary {
-				continue
-			}
-			names := memberNames(e.View)
-			for i := 1; i < len(names); i++ {
-				shared[names[i]] = shared[names[i]] || names[i] == names[i-1]
+			for _, name := range e.SharedNames() {
+				shared[name] = true
 			}
 		}
 	}

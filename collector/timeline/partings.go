@@ -251,22 +251,19 @@ func (l *lineage) blindSpots(common int, doubts []history.Fork) (why []string) {
 }
 
 // absent names the members of views whose logs were not given, or returns "".
-func (s *study) absent() string {
+func (l *lineage) absent() string {
 	var names []string
 	unnamed, size := 0, 0
-	for _, n := range s.nodes {
+	for _, n := range l.nodes {
 		if n.logged == "" {
 			unnamed++
 		}
-		for _, e := range n.events {
-			if e.Kind != errorlog.Viewed {
-				continue
-			}
-			size = max(size, e.View.Size)
-			for _, name := range memberNames(e.View) {
-				if !slices.Contains(names, name) && len(names) < maxAbsent && s.named(name) == nil {
-					names = append(names, name)
-				}
+	}
+	for _, v := range l.Views {
+		size = max(size, v.Size)
+		for _, name := range memberNames(&v.Membership) {
+			if !slices.Contains(names, name) && len(names) < maxAbsent && l.named(name) == nil {
+				names = append(names, name)
 			}
 		}
 	}
@@ -274,8 +271,8 @@ func (s *study) absent() string {
 	switch {
 	case len(names) > 0 && unnamed == 0:
 		return humanize.Some(names)
-	case max(size-len(s.nodes), len(names)-unnamed) > 0:
-		return humanize.Count(max(size-len(s.nodes), len(names)-unnamed), "member")
+	case max(size-len(l.nodes), len(names)-unnamed) > 0:
+		return humanize.Count(max(size-len(l.nodes), len(names)-unnamed), "member")
 	}
 	return ""
 }

@@ -31,6 +31,8 @@ type Source struct {
 	Hosts   *inventory.Hosts // for reading error logs; may be nil
 	Audit   *actions.Audit   // may be nil
 	Plain   bool             // keep statement literals, user names and client hosts
+	// Growing says that a recorder still writes the snapshots, and holds back the newest.
+	Growing bool
 }
 
 // Summary describes a bundle that was written.
@@ -99,6 +101,9 @@ func Write(ctx context.Context, path string, s Source) (*Summary, error) {
 func (b *bundle) collect(ctx context.Context, recording string) error {
 	if err := b.record(ctx, recording); err != nil {
 		return err
+	}
+	if b.Growing {
+		b.Missing = append(b.Missing, "the time after "+b.clock(b.To)+": the recorder writes its file once a minute")
 	}
 	if err := b.readAudit(); err != nil {
 		b.Missing = append(b.Missing, "the audit log: "+err.Error())
@@ -169,8 +174,8 @@ func (b *bundle) shownPast(yield func(*model.Snapshot) bool) {
 	}
 }
 
-// cover widens the period to the next snapshot. It notes who serves, where the recording begins, and where its clock
-// goes back.
+// cover widens the period to the next snapshot. It notes who serves, where the recording begins or has a gap, and
+// where its clock goes back.
 func (b *bundle) cover(s *model.Snapshot) {
 	switch {
 	case b.last == nil:
@@ -180,6 +185,9 @@ func (b *bundle) cover(s *model.Snapshot) {
 	case s.At.Round(0).Before(b.last.At):
 		what := "the recorder's clock was set back from " + b.last.At.Local().Format(time.DateTime) +
 			": what it saw until then came before this row"
+		b.entries = append(b.entries, entry{at: s.At, source: sourceSelf, what: what})
+	case s.At.Sub(b.last.At) > 10*max(s.Interval, time.Second):
+		what := "the recording goes on; it has nothing from " + b.clock(b.last.At) + " until now"
 		b.entries = append(b.entries, entry{at: s.At, source: sourceSelf, what: what})
 	}
 	if b.last == nil || s.At.Before(b.earliest) {

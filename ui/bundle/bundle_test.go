@@ -231,3 +231,19 @@ func TestTheEvidenceOfAHangIsBundledLikeTheRest(t *testing.T) {
 		}
 	}
 }
+
+func TestABundleSaysWhatARunningRecorderHoldsBack(t *testing.T) {
+	var missing [2]int
+	for i, growing := range []bool{false, true} {
+		s := source(t)
+		s.Growing = growing
+		made, err := Write(t.Context(), filepath.Join(t.TempDir(), "b.tar.gz"), s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		missing[i] = len(made.Missing)
+	}
+	if missing[1] != missing[0]+1 {
+		t.Errorf("%d things are missing of a growing recording, want one more than %d", missing[1], missing[0])
+	}
+}

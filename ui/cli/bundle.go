@@ -126,7 +126,7 @@ func bundleFromRecording(o *bundleOptions, s *bundle.Source, skipped func(error)
 	if r.Damage != nil {
 		skipped(r.Damage)
 	}
-	s.Past = r.Between(s.Since, to, skipped)
+	s.Past, s.Growing = r.Between(s.Since, to, skipped), r.Growing() && (to.IsZero() || to.After(r.End()))
 	return r.Close, nil
 }
 
