@@ -38,7 +38,7 @@ func summary(p *Plan, steps []Progress, stopped, note string) string {
 	case complete && p.OnHost(): // the other steps have only prepared the last
 		return humanize.Join(last, note)
 	case complete:
-		return humanize.Sentence(cmp.Or(note, "This is done."))
+		return humanize.Sentence(cmp.Or(note, fmt.Sprintf("All %d steps took effect.", total)))
 	}
 	return humanize.Join(tally(count, total), stopped, note)
 }

@@ -153,7 +153,7 @@ func returnsTheEvicted(t *testing.T, c *lab.Cluster, s *labScreen) {
 		t.Fatal(err)
 	}
 	s.Press("2", "Home", "Right").shows("still listed").Press("a", "evict", "Enter").shows("Evict db2")
-	s.confirm().showsWithin(time.Minute, "Finished", "This is done").Press("Esc")
+	s.confirm().showsWithin(time.Minute, "Finished", "steps took effect").Press("Esc")
 	if err := c.Node(2).Resume(); err != nil {
 		t.Fatal(err)
 	}

@@ -169,7 +169,7 @@ func TestARunOnANodeIsCancelledAtEveryStep(t *testing.T) {
 		}{
 			{"", "Of 2 steps, 2 were not run. The action was cancelled.", actions.Stopped},
 			{first, "Of 2 steps, 1 is done and 1 was not run. The action was cancelled.", actions.Stopped},
-			{first + "; " + second, "This is done.", actions.Done},
+			{first + "; " + second, "All 2 steps took effect.", actions.Done},
 		} {
 			c, p := twoSteps(t)
 			ctx, cancel := context.WithCancel(t.Context())

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
-	"github.com/go-sql-driver/mysql"
 )
 
 // The subtests share one cluster. All but the last leave it healthy.
@@ -88,7 +89,7 @@ func drainAndBack(t *testing.T, c *cluster.Cluster) {
 func drainAndDisconnect(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	client := actiontest.LabClient(t, c.Node(2), "acting")
-	p := mustRun(console, "db2", "drain-kill", "", "This is done")
+	p := mustRun(console, "db2", "drain-kill", "", "steps took effect")
 	if err := actiontest.Drain(t.Context(), client, "SELECT 1"); err == nil || refusedByNode(err) {
 		t.Errorf("the client got %v, its connection is still there", err)
 	}
@@ -144,7 +145,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT60S;evs.suspect_timeout=PT50S'"))
 	}
 	actiontest.Must(t, c.Node(3).Hang())
-	mustRun(console, "db3", "evict", "", "This is done")
+	mustRun(console, "db3", "evict", "", "steps took effect")
 	for _, i := range []int{1, 2} {
 		if got := actiontest.Status(t, c.Node(i), "wsrep_cluster_size"); got != "2" {
 			t.Errorf("db%d sees %s members", i, got)
@@ -156,7 +157,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		return n.Up() && n.Status().ClusterStatus == model.Disconnected
 	})
 	reconnectAtRisk(console, "db3")
-	mustRun(console, "db3", "unevict", "", "This is done")
+	mustRun(console, "db3", "unevict", "", "steps took effect")
 	for _, n := range c.Nodes() {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S'"))
 	}

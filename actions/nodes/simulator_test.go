@@ -102,7 +102,7 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 				}
 				plans = []*actions.Plan{
 					mustRun(c, "db2", "drain", "", "wants no clients"),
-					mustRun(c, "db3", "drain-kill", "", "This is done"),
+					mustRun(c, "db3", "drain-kill", "", "steps took effect"),
 				}
 				for _, p := range plans {
 					mustUndo(c, p)
@@ -158,7 +158,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Hang, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
-		mustRun(c, "db3", "evict", "", "This is done")
+		mustRun(c, "db3", "evict", "", "steps took effect")
 		if err := sim.Do(demo.Action{Do: demo.Resume, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
@@ -167,7 +167,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 			return n.Up() && n.Status().ClusterStatus == model.Disconnected
 		})
 		reconnectAtRisk(c, "db3")
-		mustRun(c, "db3", "unevict", "", "This is done")
+		mustRun(c, "db3", "unevict", "", "steps took effect")
 	})
 }
 

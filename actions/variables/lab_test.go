@@ -70,18 +70,18 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 			[3]string{"151", "151", "151"},
 		},
 		{
-			"wait_timeout", "600", "", nil, "This is done",
+			"wait_timeout", "600", "", nil, "steps took effect",
 			[3]string{"600", "600", "600"},
 			[3]string{"28800", "28800", "28800"},
 		},
 		{
-			"wsrep_max_ws_size", "1G", "", nil, "This is done",
+			"wsrep_max_ws_size", "1G", "", nil, "steps took effect",
 			[3]string{"1073741824", "1073741824", "1073741824"},
 			[3]string{"2147483647", "2147483647", "2147483647"},
 		},
 		{"init_connect", "SET @a = 'it''s'", "db3", nil, "init_connect is SET @a = 'it''s'", [3]string{"", "", "SET @a = 'it''s'"}, [3]string{}},
 		{
-			"long_query_time", "2.5", "", nil, "This is done",
+			"long_query_time", "2.5", "", nil, "steps took effect",
 			[3]string{"2.5", "2.5", "2.5"},
 			[3]string{"10", "10", "10"},
 		},
@@ -90,8 +90,8 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 			[3]string{"NONE", "FILE", "FILE"},
 			[3]string{"FILE", "FILE", "FILE"},
 		},
-		{"wsrep_log_conflicts", "true", "", nil, "This is done", [3]string{"1", "1", "1"}, [3]string{"0", "0", "0"}},
-		{"gcs.fc_limit", "64", "", nil, "This is done", [3]string{"64", "64", "64"}, [3]string{"16", "16", "16"}},
+		{"wsrep_log_conflicts", "true", "", nil, "steps took effect", [3]string{"1", "1", "1"}, [3]string{"0", "0", "0"}},
+		{"gcs.fc_limit", "64", "", nil, "steps took effect", [3]string{"64", "64", "64"}, [3]string{"16", "16", "16"}},
 		{
 			"gcs.fc_limit", "64", "db2",
 			[]string{"only db2"},
@@ -107,7 +107,7 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 		{
 			"pc.ignore_sb", "yes", "",
 			[]string{"pc.ignore_sb=yes"},
-			"This is done",
+			"steps took effect",
 			[3]string{"yes", "yes", "yes"},
 			[3]string{"false", "false", "false"},
 		},

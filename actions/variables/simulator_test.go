@@ -76,12 +76,12 @@ func TestASettingOfSimulatedNodesIsChangedAndTakenBack(t *testing.T) {
 					text              string
 				}{
 					{"max_connections", "3000", "db2", nil, "max_connections is 3000, and was 2000"},
-					{"wait_timeout", "600", "", nil, "This is done"},
-					{"wsrep_max_ws_size", "1G", "", nil, "This is done"},
+					{"wait_timeout", "600", "", nil, "steps took effect"},
+					{"wsrep_max_ws_size", "1G", "", nil, "steps took effect"},
 					{"wsrep_log_conflicts", "yes", "db3", nil, "wsrep_log_conflicts is ON, and was OFF"},
-					{"gcs.fc_limit", "64", "", nil, "This is done"},
+					{"gcs.fc_limit", "64", "", nil, "steps took effect"},
 					{"gcs.fc_limit", "64", "db1", []string{"only db1"}, "gcs.fc_limit is 64, and was 1"},
-					{"pc.ignore_sb", "true", "", []string{"pc.ignore_sb=true"}, "This is done"},
+					{"pc.ignore_sb", "true", "", []string{"pc.ignore_sb=true"}, "steps took effect"},
 					{
 						map[model.Flavour]string{
 							model.FlavourMariaDB: "wsrep_slave_threads",
