@@ -85,6 +85,16 @@ func Read(ctx context.Context, s *db.Session, name ddl.Name) (*Table, error) {
 	return t, nil
 }
 
+// AnalysedRows returns how many values a table's primary key has by its statistics, if it has one and they can be read.
+func AnalysedRows(ctx context.Context, s *db.Session, name ddl.Name) (rows model.Num) {
+	sql := "SELECT CARDINALITY FROM information_schema.STATISTICS" + where("TABLE_SCHEMA", "TABLE_NAME", name) +
+		" AND INDEX_NAME = 'PRIMARY' ORDER BY SEQ_IN_INDEX"
+	if err := query(ctx, s, sql, 1, func(r db.Row) { rows = r.Num(0) }); err != nil {
+		return model.Num{}
+	}
+	return rows
+}
+
 // Children returns the foreign keys that refer to a table, without their actions, from the tables that the account sees.
 func Children(ctx context.Context, s *db.Session, name ddl.Name) ([]ddl.ForeignKey, error) {
 	return foreignKeys(ctx, s, where("REFERENCED_TABLE_SCHEMA", "REFERENCED_TABLE_NAME", name))

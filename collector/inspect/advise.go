@@ -155,7 +155,10 @@ func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process)
 				all = nil
 				return fmt.Errorf("%s: %w", name, err)
 			}
-			all = append(all, &indexadvice.Table{Name: name, Rows: t.Rows, Bytes: t.DataBytes + t.IndexBytes, Indexes: t.Indexes, Definition: t.Table})
+			all = append(all, &indexadvice.Table{
+				Name: name, Rows: t.Rows, Bytes: t.DataBytes + t.IndexBytes, Indexes: t.Indexes, Definition: t.Table,
+				Analysed: catalog.AnalysedRows(ctx, s, name),
+			})
 		}
 		return nil
 	})

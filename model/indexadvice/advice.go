@@ -217,6 +217,9 @@ func (a *Analysis) prescribe(out *Advice, peers []Peer) {
 	}
 	out.Reasons = a.obstaclesOf(read)
 	if len(out.Reasons) == 0 {
+		out.Reasons = staleAmong(a.tables)
+	}
+	if len(out.Reasons) == 0 {
 		out.Reasons = []Reason{a.unused(read / gain)}
 	}
 	if r := out.Reasons[0]; r.Code == Unused {
@@ -231,7 +234,10 @@ func (a *Advice) Doubt(examined model.Num) {
 		a.Cures, a.ReadAfter, a.Forced, a.Guessed, a.Reasons = nil, 0, nil, false, []Reason{{Code: OnlySelect}}
 	case len(a.Reasons) == 0 || a.Reasons[0].Code != FewRows:
 	case examined.V >= max(a.Read*gain, fewRows):
-		a.Read, a.Steps, a.Reasons = examined.V, nil, []Reason{{Code: Contradicted}}
+		a.Read, a.Steps, a.Reasons = examined.V, nil, staleAmong(a.Tables)
+		if a.Reasons == nil {
+			a.Reasons = []Reason{{Code: Contradicted}}
+		}
 	case a.OfSelect:
 		a.Reasons = []Reason{{Code: OnlySelect}}
 	}
@@ -261,7 +267,7 @@ func (a *Analysis) obstaclesOf(read float64) (all []Reason) {
 			continue
 		}
 		all = append(all, a.obstacles[s]...)
-		if s.table.Rows*gain < int64(s.table.Sample.Rows) || float64(s.table.Rows) > gain*s.table.size() {
+		if s.table.hasStaleStatistics() {
 			all = append(all, Reason{Code: Stale, Table: s.table.Name.Table})
 		}
 	}

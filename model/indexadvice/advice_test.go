@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
@@ -74,6 +75,16 @@ func TestACureNamesItsRolesAndWhatItReplaces(t *testing.T) {
 	if !slices.Equal(c.Roles, []indexadvice.Role{indexadvice.Equal, indexadvice.Sort}) ||
 		!slices.Equal(c.Redundant, []string{"status"}) {
 		t.Errorf("%+v", c)
+	}
+}
+
+func TestStatisticsOfAnEmptyTableGetNoHint(t *testing.T) {
+	x := ddl.Index{Name: "x", Kind: ddl.Plain, Parts: []ddl.Part{{Column: "customer_id"}, {Column: "code"}}}
+	tables := shop(7, x)
+	tables[1].Analysed = model.N(2)
+	a := analysed(releases[0], 0, tables).Advise(nil, nil)
+	if len(a.Reasons) != 1 || a.Reasons[0].Code != indexadvice.Stale || a.Forced != nil {
+		t.Errorf("reasons %+v and hint %+v, want only stale statistics", a.Reasons, a.Forced)
 	}
 }
 

@@ -3,6 +3,7 @@ package indexadvice
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl"
 )
 
@@ -14,6 +15,24 @@ type Table struct {
 	Indexes    []ddl.Index `json:"indexes"`
 	Definition *ddl.Table  `json:"-"`
 	Sample     Sample      `json:"-"`
+	// Analysed is the rows that it had when its statistics were last made. Rows is counted on, and so may be right.
+	Analysed model.Num `json:"-"`
+}
+
+// hasStaleStatistics reports whether the server plans for a table of a tenth, or of ten times, the size.
+func (t *Table) hasStaleStatistics() bool {
+	outgrown := t.Analysed.Known && t.size() >= max(gain*float64(t.Analysed.V), fewRows)
+	return outgrown || t.Rows*gain < int64(t.Sample.Rows) || float64(t.Rows) > gain*t.size()
+}
+
+// staleAmong returns a reason for each table with stale statistics. One is enough to spoil the order of a join.
+func staleAmong(tables []*Table) (all []Reason) {
+	for _, t := range tables {
+		if t.hasStaleStatistics() {
+			all = append(all, Reason{Code: Stale, Table: t.Name.Table})
+		}
+	}
+	return all
 }
 
 func tableNamed(tables []*Table, name ddl.Name) *Table {

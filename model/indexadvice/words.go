@@ -170,7 +170,7 @@ var reasonTexts = map[Code]string{
 	Collation:    "No index can help: {column} is joined to a column with another character set or collation. Give both the same.",
 	Alternatives: "No index can help: OR combines {column} with a column of another table. Explain each side by itself.",
 	Offset:       "No index can help with a large OFFSET: the skipped rows are read too. Continue after the last key of the page before.",
-	Stale:        "A sample shows that the server's row count of {table} is wrong by a factor of ten. ANALYZE TABLE renews it.",
+	Stale:        "The statistics of {table} are off by a factor of ten or more. ANALYZE TABLE renews them, on all nodes.",
 	Unused: "By a sample, the index {index} of {table} would serve, but the server does not choose it. " +
 		"Try FORCE INDEX.",
 	Hint:         "No advice: a hint tells the server which indexes to use. Explain the statement without it.",
