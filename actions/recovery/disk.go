@@ -75,7 +75,7 @@ func (j *rejoin) refuseDonorDisk(n *node) *steps.Move {
 		"The disk of "+donor.Name+" is full: "+service.FullDisk(j.find(donor.ID).latest)+
 			". A donor writes to it during a transfer, so "+
 			n.Name+" could not join. The next writes of clients may stop "+donor.Name+" too.", []*node{n},
-		"Enlarge that disk, purge binary logs there, or remove files that are not the database's.",
+		"Enlarge that disk, purge its binary logs if it has any, or remove files that are not the database's.",
 		"You can also name another member in wsrep_sst_donor, in the option files of "+n.Name+".")
 	m.Name = "The disk of " + donor.Name + " is full, and it may be the donor of " + n.Name
 	return m

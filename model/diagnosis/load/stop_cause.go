@@ -77,17 +77,24 @@ func describeSign(v *rule.View, s *stall.Stall) *model.Finding {
 	}
 }
 
+func makeRoom(n *model.Node) []step.Step {
+	remove := func(text string) step.Step { return step.Local(step.On(model.EffectRemove, text, n.ID)) }
+	first := "Free some MB on " + n.Name + " outside the server first: old logs, temporary files, or a larger file system."
+	if !rule.MayHaveBinaryLogs(n) {
+		return []step.Step{remove(first)}
+	}
+	return []step.Step{
+		remove(first + " While the disk is full, PURGE BINARY LOGS waits for space too."),
+		remove("Once it runs again, purge old binary logs with PURGE BINARY LOGS on that node."),
+	}
+}
+
 func diskCause(v *rule.View, n *model.Node, threads []*model.Process) *model.Finding {
 	c := &model.Finding{
 		Cause: model.CauseDiskFull, Title: "the disk of " + n.Name + " is full", Nodes: []string{n.ID},
 		Why: "Its threads wait for space, appliers included, and once its receive queue is full, flow control pauses " +
 			"every writer in the group.",
 		Advice: []step.Step{
-			step.Local(step.On(model.EffectRemove,
-				"Free some MB on "+n.Name+" outside the server first: old logs, temporary files, "+
-					"or a larger file system. While the disk is full, PURGE BINARY LOGS waits for space too.", n.ID)),
-			step.Local(step.On(model.EffectRemove,
-				"Once it runs again, purge old binary logs with PURGE BINARY LOGS on that node.", n.ID)),
 			{Text: "Then wait: the server retries once a minute and resumes on its own."},
 			step.Cure(model.EffectStop,
 				"If that takes too long, stop "+n.Name+": writes resume as soon as it has left the group. "+
@@ -95,7 +102,7 @@ func diskCause(v *rule.View, n *model.Node, threads []*model.Process) *model.Fin
 		},
 	}
 	_, logs := rule.TraceSpace(n, largestFiles(n))
-	c.Advice = append(step.Harmless(logs...), c.Advice...)
+	c.Advice = slices.Concat(step.Harmless(logs...), makeRoom(n), c.Advice)
 	for _, p := range threads[:min(len(threads), 3)] {
 		c.Evidence = append(c.Evidence, rule.Reported(n, "waiting for space", rule.DraftThread(p)))
 	}

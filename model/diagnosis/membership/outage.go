@@ -53,13 +53,16 @@ func noRoom(v *rule.View, n *model.Node) *model.Finding {
 	}
 	free := humanize.Bytes(disks[i].Available) + " free of " + humanize.Bytes(disks[i].Total)
 	files, do := rule.TraceSpace(n, n.Found.Largest)
+	room := "Make room on its host. Remove nothing of InnoDB or Galera."
+	if rule.MayHaveBinaryLogs(n) {
+		room = "Make room on its host. Remove binary logs, if it has any, with PURGE BINARY LOGS, " +
+			"and nothing of InnoDB or Galera."
+	}
 	f := &model.Finding{
 		Title:    "The disk of " + n.Name + " is full: " + free,
 		Evidence: append([]model.Evidence{rule.Reported(n, "df of the data directory", free)}, files...),
 		Why:      "The next write that needs room stops or ends its server, and it can neither give nor take an SST.",
-		Advice: append(step.Harmless(do...), step.Local(step.On(model.EffectRemove,
-			"Make room on its host. Remove binary logs with PURGE BINARY LOGS, "+
-				"and nothing of InnoDB or Galera.", n.ID))),
+		Advice:   append(step.Harmless(do...), step.Local(step.On(model.EffectRemove, room, n.ID))),
 	}
 	if first, _, _ := strings.Cut(n.Found.Largest, ", "); first != "" {
 		f.Title += "; the largest part is " + first

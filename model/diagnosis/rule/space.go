@@ -37,3 +37,6 @@ func TraceSpace(n *model.Node, largest string) (evidence []model.Evidence, do []
 	}
 	return evidence, do
 }
+
+// MayHaveBinaryLogs reports whether there is anything for PURGE BINARY LOGS to remove, as far as is known.
+func MayHaveBinaryLogs(n *model.Node) bool { return model.ParseFlag(n.Setting("log_bin")) != model.Off }
