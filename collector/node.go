@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/diagnosis/symptom"
 )
 
 // node is the assembler's state for one server.
@@ -201,6 +202,9 @@ func (n *node) view(now time.Time) *model.Node {
 		n.sample = &s
 	}
 	v.Sample, v.Age = n.sample, now.Sub(n.sample.At).Round(time.Millisecond)
+	if n.link == model.LinkUp {
+		v.Rates.Failed = symptom.FailureRate(n.sample)
+	}
 	if name := n.sample.Server.NodeName; name != "" {
 		v.Name = name
 	} else if host := n.sample.Server.Hostname; host != "" {

@@ -18,6 +18,7 @@ type Digest struct {
 	Schema    string        `json:"schema,omitempty"`
 	Text      string        `json:"text"`
 	Calls     int64         `json:"calls"`
+	Failed    int64         `json:"errors,omitempty"` // calls that ended with an error
 	Total     time.Duration `json:"total_ns"`
 	Max       time.Duration `json:"max_ns"`
 	P95       time.Duration `json:"p95_ns,omitempty"` // MySQL 8; 0: not known
@@ -27,4 +28,17 @@ type Digest struct {
 	Age       time.Duration `json:"age_ns"`               // since it was first seen, by the server's clock
 	Sample    string        `json:"sample,omitempty"`     // a statement with its literals, MySQL 8
 	SampleCut bool          `json:"sample_cut,omitempty"` // Sample is only its start
+}
+
+// AccountCounts is what performance_schema has counted for each account since the server started.
+type AccountCounts struct {
+	Reading
+	Of map[string]AccountCount // by user name; appliers have none
+}
+
+// AccountCount is the statements of one account.
+type AccountCount struct {
+	Calls, Failed int64
+	// SchemaChanges tells where a change was sent: all other counters have it on every node.
+	SchemaChanges int64
 }

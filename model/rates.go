@@ -20,6 +20,9 @@ type Rates struct {
 	SlowQueries   Real          `json:"slow_queries_per_s"`
 	FCSent        Real          `json:"fc_sent_per_s"`
 	Paused        Real          `json:"paused_share"` // 0..1 of the interval that flow control held writers
+	// Failed is statements that failed, between the last two readings of the counters. Without performance_schema it is
+	// a lower bound.
+	Failed Real `json:"failed_per_s,omitzero"`
 }
 
 // rate ties a counter of Status to its place in Rates.

@@ -28,6 +28,8 @@ type Slow struct {
 
 	Events *ScheduledEvents `json:"-"` // findings carry what matters of them
 
+	Accounts *AccountCounts `json:"-"` // the recorder's summary has what matters of them
+
 	// The summaries are not stored: Top queries samples the threads of the past.
 	ByAccount *Summary `json:"-"`
 	ByHost    *Summary `json:"-"`
@@ -94,6 +96,7 @@ const (
 	SubjectProfile
 	SubjectOSThreads
 	SubjectEvents
+	SubjectAccounts
 	// SubjectHistory requests a rare reading of what a later comparison with the past needs.
 	SubjectHistory
 )
@@ -122,6 +125,7 @@ var slowFields = map[Subject]slowField{
 	SubjectProfile:      fieldAt(func(s *Slow) **Profile { return &s.Profile }),
 	SubjectOSThreads:    fieldAt(func(s *Slow) **OSThreads { return &s.OSThreads }),
 	SubjectEvents:       fieldAt(func(s *Slow) **ScheduledEvents { return &s.Events }),
+	SubjectAccounts:     fieldAt(func(s *Slow) **AccountCounts { return &s.Accounts }),
 	SubjectUsage:        fieldAt(func(s *Slow) **Usage { return &s.Usage }),
 	SubjectByAccount:    fieldAt(func(s *Slow) **Summary { return &s.ByAccount }),
 	SubjectByHost:       fieldAt(func(s *Slow) **Summary { return &s.ByHost }),

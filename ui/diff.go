@@ -8,7 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/changes"
+	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/statements"
 )
@@ -19,20 +21,34 @@ type diffMode struct {
 	of       *shell
 	from, to time.Time // to is zero for the present
 	second   bool      // the keys move to instead of from
+	week     bool      // it compares with the same time a week before
 
 	report  *changes.Report // nil until the first comparison has ended
 	cursor  int             // among its rows
 	moved   bool            // the user has moved the cursor
-	asked   [2]time.Time    // from and to of the last comparison
+	asked   diffQuestion    // of the last comparison
+	unread  error           // what the history could not give for it
 	busy    bool
 	refresh time.Time // from when a comparison up to the present is repeated
 	// recent has the last snapshots since fast sampling began.
 	recent []*model.Snapshot
 }
 
+type diffQuestion struct {
+	from, to time.Time
+	week     bool
+}
+
+// idleShare is how many times as long as a comparison took it waits for the next.
+const idleShare = 20
+
 // Demand has the end of the later period read at once.
 func (m *diffMode) Demand() model.Subject {
-	return model.SubjectDigests | model.SubjectProfile | model.SubjectSettings | model.SubjectVariables
+	if m.usesHistory() {
+		return 0
+	}
+	return model.SubjectDigests | model.SubjectAccounts | model.SubjectProfile | model.SubjectSettings |
+		model.SubjectVariables
 }
 
 func (m *diffMode) keepIfSampled(s *model.Snapshot) {
@@ -49,17 +65,20 @@ func (m *diffMode) keepIfSampled(s *model.Snapshot) {
 // Next compares in the background, since that unpacks every snapshot of both periods.
 func (m *diffMode) Next(*console.Console) tea.Cmd {
 	m.keepIfSampled(m.of.Present())
-	ends, until := [2]time.Time{m.from, m.to}, m.until()
+	ends, until := diffQuestion{m.from, m.to, m.week}, m.until()
 	current := ends == m.asked && (!m.to.IsZero() || until.Before(m.refresh))
 	if m.busy || current || m.of.past.Len() == 0 {
 		return nil
 	}
 	m.busy, m.asked = true, ends
+	if m.usesHistory() {
+		return m.compareInHistory()
+	}
 	past, recent := m.of.past.Clone(), slices.Clone(m.recent)
 	return func() tea.Msg {
-		const often, idleShare = 3 * time.Second, 20
+		const often = 3 * time.Second
 		began := time.Now()
-		report := changes.Across(snapshotsOf(past), past.Time(0), ends[0], until, recent)
+		report := changes.Across(snapshotsOf(past), past.Time(0), ends.from, until, recent)
 		refresh := until.Add(max(often, idleShare*time.Since(began)))
 		return diffMsg(func() {
 			m.show(report)
@@ -110,10 +129,17 @@ func (m *diffMode) open(s *console.Console, explain bool) tea.Cmd {
 	if s.Paused {
 		m.of.togglePause()
 	}
-	if explain {
-		return statements.ExplainStatement(s, r.Statement)
+	statement := r.Statement
+	if m.usesHistory() { // The history has no example to explain.
+		now := s.Top.Rows(true)
+		if at := slices.IndexFunc(now, func(o topsql.Row) bool { return o.Text == statement.Text }); at >= 0 {
+			statement = &now[at]
+		}
 	}
-	statements.OpenStatement(s, r.Statement)
+	if explain {
+		return statements.ExplainStatement(s, statement)
+	}
+	statements.OpenStatement(s, statement)
 	return nil
 }
 
@@ -123,6 +149,13 @@ func (m *diffMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.second = !m.second
 	case "[", "]", "{", "}":
 		m.shift(key)
+	case "w":
+		m.toggleWeek(s)
+	case "+", "=", "-":
+		m.resize(key != "-")
+	case "a":
+		cmd, _ := s.PressAction(k, dialogs.CountersKeys(s))
+		return cmd
 	case "enter", "e":
 		return m.open(s, key == "e")
 	case "down", "j":
@@ -143,6 +176,10 @@ func (m *diffMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 // shift moves one end by a snapshot or to the next event.
 func (m *diffMode) shift(key string) {
+	if m.usesHistory() {
+		m.shiftInHistory(key)
+		return
+	}
 	s := m.of
 	at := m.from
 	if m.second {
@@ -189,6 +226,9 @@ func (s *shell) envAt(t time.Time) *console.Env {
 }
 
 func (m *diffMode) Body(_ *console.Console, width, height int) []string {
+	if m.usesHistory() {
+		return m.historyBody(width, height)
+	}
 	s := m.of
 	a, b := s.envAt(m.from), s.envAt(m.until())
 	lines := slices.Concat(m.list(width), m.part(width, "Verdict", m.verdicts(a, b, width)),
@@ -306,10 +346,19 @@ func (m *diffMode) Footer(s *console.Console, l *draw.Line) {
 	if r := m.selected(); r != nil && r.Statement != nil {
 		l.Put(s.St.Key, "Enter").Put(s.St.Dim, " open  ").Put(s.St.Key, "e").Put(s.St.Dim, " explain  ")
 	}
-	l.Put(s.St.Key, "[ ] { }").Put(s.St.Dim, " move \""+which+"\"  ")
-	l.Put(s.St.Key, "Tab").Put(s.St.Dim, " the other end  ")
-	l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
-	if m.Lines > m.Height && l.Left() >= len("  PgUp PgDn scroll") {
-		l.Put(s.St.Key, "  PgUp PgDn").Put(s.St.Dim, " scroll")
+	against := " a week before  "
+	if m.week {
+		against = " the time before  "
 	}
+	l.Put(s.St.Key, "w").Put(s.St.Dim, against)
+	keys := [][2]string{{"[ ] { }", " move \"" + which + "\"  "}, {"Tab", " the other end  "}, {"- +", " length  "}}
+	if m.Lines > m.Height {
+		keys = append(keys, [2]string{"PgUp PgDn", " scroll  "})
+	}
+	for _, key := range keys {
+		if l.Left() >= len(key[0]+key[1]+"Esc back") {
+			l.Put(s.St.Key, key[0]).Put(s.St.Dim, key[1])
+		}
+	}
+	l.Put(s.St.Key, "Esc").Put(s.St.Dim, " back")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/statements"
 )
@@ -29,7 +30,11 @@ func (m *diffMode) list(width int) (lines []string) {
 		lines = append(lines, m.change(&r.Rows[i], i == m.cursor, width)...)
 	}
 	if r.Before == 0 || r.After == 0 {
-		const text = "The load cannot be compared: nothing is remembered on one side of this moment."
+		text := "The load cannot be compared: nothing is remembered on one side of this moment."
+		if m.usesHistory() {
+			text = "The load cannot be compared: one period has no whole minute in the history, or no whole hour if it " +
+				"is over two weeks old. + makes it longer."
+		}
 		return s.AppendWrapped(lines, s.St.Warn, text, width)
 	}
 	if len(r.Rows) == 0 {
@@ -46,6 +51,9 @@ func (m *diffMode) list(width int) (lines []string) {
 	source := "Sampled (~) for " + spans + " after. Samples miss statements that take little time."
 	if r.Counted {
 		source = "Counted by performance_schema for " + spans + " after."
+	}
+	if !r.Counted && dialogs.OffersCounters(&s.Env) {
+		source += " Calls and errors by statement need performance_schema: press a."
 	}
 	return s.AppendWrapped(lines, s.St.Dim, source, width)
 }
@@ -74,19 +82,8 @@ func (m *diffMode) change(r *changes.Row, selected bool, width int) []string {
 var metricNames = map[metrics.Metric]string{
 	metrics.Replicated: "writes/s", metrics.Questions: "queries/s", metrics.Running: "running threads",
 	metrics.Paused: "writers paused", metrics.RecvQueue: "write-sets to apply", metrics.Conflicts: "conflicts/s",
-	metrics.RowsRead: "rows read/s",
+	metrics.RowsRead: "rows read/s", metrics.Failed: "failed statements/s",
 }
-
-var (
-	countedWords = map[topsql.Change]string{
-		topsql.Appeared: "new", topsql.Gone: "gone", topsql.Slower: "slower", topsql.Faster: "faster",
-		topsql.Busier: "more calls", topsql.Quieter: "fewer calls",
-	}
-	sampledWords = map[topsql.Change]string{
-		topsql.Appeared: "new or slower", topsql.TooFast: "not seen", topsql.Busier: "more time",
-		topsql.Quieter: "less time",
-	}
-)
 
 // describeChange returns the kind of a change, its subject, and its figures.
 func describeChange(e *console.Env, r *changes.Row) (word, name, figures string) {
@@ -94,10 +91,14 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 	switch r.Kind {
 	case changes.Setting:
 		value := func(v string) string { return cmp.Or(e.Setting(r.Name, v), "''") }
-		return "setting", r.Name + " " + value(r.Is) + ", was " + value(r.Was), "on " + nodes + ", " + timeOfEdit(r)
+		return "setting", r.Name + " " + value(r.Is) + ", was " + value(r.Was), "on " + nodes + ", " + timeOfEdit(e, r)
 	case changes.Schema:
-		name = cmp.Or(statements.DigestText(e, r.Name), r.Verb+" ran; it was too brief to see on which table")
-		return "schema", name, "on " + nodes + ", " + timeOfEdit(r)
+		name = cmp.Or(statements.DigestText(e, r.Name),
+			cmp.Or(r.Verb, "a change")+" ran; it was too brief to see on which table")
+		if nodes == "" {
+			return "schema", name, timeOfEdit(e, r) + "; it was not seen where it was sent"
+		}
+		return "schema", name, "on " + nodes + ", " + timeOfEdit(e, r)
 	case changes.Rate:
 		format := draw.Rate
 		if r.Metric == metrics.Paused {
@@ -112,10 +113,30 @@ func describeChange(e *console.Env, r *changes.Row) (word, name, figures string)
 	if r.Suspect {
 		return "suspect", name, fmt.Sprintf("~%.2f threads busy; it may be why more rows are read", r.After.Load())
 	}
-	if r.Before.Sampled || r.After.Sampled {
-		return sampledWords[r.Change], name, sampledFigures(r)
+	sampled := r.After.Sampled || (r.Before.Sampled && r.Before.Time > 0)
+	figures = countedFigures(r.After) + ", was " + countedFigures(r.Before)
+	if sampled && r.Change != topsql.Failing {
+		figures = sampledFigures(r)
 	}
-	return countedWords[r.Change], name, countedFigures(r.After) + ", was " + countedFigures(r.Before)
+	return r.Change.Words(sampled || r.Before.Sampled), name, figures + origin(e, r)
+}
+
+// origin says whose statement has changed, and since when.
+func origin(e *console.Env, r *changes.Row) (text string) {
+	if len(r.Accounts) > 0 {
+		names := make([]string, len(r.Accounts))
+		for i, account := range r.Accounts {
+			names[i] = e.User(account)
+		}
+		text += "; by " + humanize.And(names)
+	}
+	switch {
+	case r.To.Sub(r.From) > time.Hour:
+		text += "; since about " + r.From.Local().Format("Mon Jan 2")
+	case !r.From.IsZero():
+		text += "; since " + stamp(r.From, e.Snap.At, "15:04")
+	}
+	return text
 }
 
 func sampledFigures(r *changes.Row) string {
@@ -130,12 +151,17 @@ func sampledFigures(r *changes.Row) string {
 }
 
 func countedFigures(u topsql.Usage) string {
-	if u.Calls == 0 {
+	switch share := u.Failed / u.Calls; {
+	case u.Calls == 0 && u.Sampled:
+		return "not seen"
+	case u.Calls == 0:
 		return "not run"
+	case share >= 0.005:
+		return draw.Short(u.Rate()) + "/s, " + humanize.Percent(min(share, 1)) + " fail"
 	}
 	return draw.Short(u.Rate()) + "/s of " + humanize.Millis(u.Mean())
 }
 
-func timeOfEdit(r *changes.Row) string {
-	return "between " + r.From.Local().Format(time.TimeOnly) + " and " + r.To.Local().Format(time.TimeOnly)
+func timeOfEdit(e *console.Env, r *changes.Row) string {
+	return "between " + stamp(r.From, e.Snap.At, time.TimeOnly) + " and " + r.To.Local().Format(time.TimeOnly)
 }

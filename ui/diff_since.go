@@ -83,6 +83,9 @@ func (m *sinceMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 			at = m.typed()
 		}
 		oldest := m.of.past.Time(0)
+		if s.Opt.History != nil {
+			oldest = time.Time{}.Add(1)
+		}
 		m.tooEarly = !at.IsZero() && at.Before(oldest)
 		m.wrong = at.Before(oldest) || !at.Before(s.Present().At)
 		if !m.wrong {
@@ -101,11 +104,12 @@ func (m *sinceMode) Footer(s *console.Console, l *draw.Line) {
 	preset := "Enter: " + m.preset.Local().Format(time.TimeOnly)
 	switch {
 	case m.wrong && m.tooEarly:
-		l.Put(s.St.Crit, "nothing is remembered before "+m.of.past.Time(0).Local().Format(time.TimeOnly))
+		oldest := m.of.past.Time(0).Local().Format(time.TimeOnly)
+		l.Clip(s.St.Crit, "nothing is remembered before "+oldest+": galeratop record keeps 90 days", l.Left())
 	case m.wrong:
 		l.Put(s.St.Crit, "not a past time: try 14:32 or 3m")
 	case len(m.Text) > 0:
-		l.Put(s.St.Dim, "14:32, a date or 3m, and Enter; Esc cancels")
+		l.Put(s.St.Dim, "14:32, a date, 3m or 7d, and Enter; Esc cancels")
 	case m.last != nil:
 		word, name, _ := describeChange(&s.Env, m.last)
 		l.Clip(s.St.Dim, "14:32 or 3m; "+preset+", "+word+": "+name, l.Left())

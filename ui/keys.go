@@ -106,7 +106,7 @@ func paneNames(s *console.Console) string {
 // actions returns all key bindings in order of precedence.
 func (s *shell) actions() []console.Action {
 	return slices.Concat(s.userKeys(), s.Pane().Keys(), explainKeys(s.Pane()), s.listKeys(),
-		panes.SettingKeys(&s.Console), s.remedyKeys(),
+		panes.SettingKeys(&s.Console), s.remedyKeys(), statements.CountersKeys(&s.Console),
 		dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
 }
 
@@ -177,7 +177,7 @@ func (s *shell) shellKeys() []console.Action {
 		s.resumeKey(),
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
 		console.Do("refresh less often", func(c *console.Console) { changeInterval(c, 1) }, "+", "="),
-		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),
+		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h, 24h, 7d, 30d or 90d"),
 		topologyKey(&s.Console),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
 		console.Do("mouse", s.toggleMouse, "M").Detail("on, or off to select text"),

@@ -38,6 +38,12 @@ func (s *shell) rewindKeys() []console.Action {
 		}
 		return empty()
 	}
+	noPast := func() string {
+		if s.Opt.History != nil && s.past.Len() > 0 {
+			return ""
+		}
+		return empty()
+	}
 	ahead := live
 	if _, replay := s.Feed.(player); replay {
 		ahead = nowhere
@@ -50,7 +56,7 @@ func (s *shell) rewindKeys() []console.Action {
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),
 		console.Do("go to a time", func(c *console.Console) { c.Mode = &timeMode{of: s} }, "@", "t").
 			Detail("14:32, a date, or 3m or 2d for that long ago").Unless(nowhere),
-		console.Act("what changed since the moment shown, or since a time", s.openDiff, "Z").Unless(empty),
+		console.Act("what changed since the moment shown, or since a time", s.openDiff, "Z").Unless(noPast),
 		console.Act("bundle for the post-mortem", func(*console.Console) tea.Cmd { return s.bundle() }, "w").
 			Detail("history, error logs and actions, in a file").Unless(func() string {
 			if s.Opt.Bundle == nil {

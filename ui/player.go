@@ -76,6 +76,7 @@ func (s *shell) resetAfterSeek(next *model.Snapshot) tea.Cmd {
 	fresh := console.NewMemory(historyTicks, true)
 	fresh.Day = s.Day // keyed by time, so still valid
 	s.past, s.Memory = record.Memory{}, fresh
+	clear(s.graphsRead)
 	return s.loadRecorded
 }
 

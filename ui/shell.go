@@ -55,7 +55,7 @@ type shell struct {
 	messageSince  time.Time
 	pasteWarning  string // shown until the next key
 	past          record.Memory
-	dayNodes      int                                    // node count at the last loadDay; -1: it failed
+	graphsRead    map[time.Duration]graphsRead           // by step
 	visited       time.Time                              // the last time rewound to
 	seekTarget    time.Time                              // zero once playback has arrived
 	prefsToSave   atomic.Pointer[map[string]table.Prefs] // read by savePrefs in the background
@@ -71,7 +71,7 @@ type shell struct {
 func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*shell, error) {
 	s := &shell{profile: colorprofile.ANSI256, snapshots: feed.Snapshots()}
 	s.Ctx, s.Feed, s.Opt, s.Now, s.Message, s.Interval = ctx, feed, opt, time.Now, opt.Notice, opt.Interval
-	s.Explain = s.explainWorst
+	s.Explain, s.graphsRead = s.explainWorst, map[time.Duration]graphsRead{}
 	if s.Interval <= 0 {
 		s.Interval = time.Second
 	}
@@ -203,6 +203,7 @@ func (s *shell) update(msg tea.Msg) tea.Cmd {
 	for _, w := range s.walkthroughs {
 		cmd = tea.Batch(cmd, w.Poll(&s.Console))
 	}
+	cmd = tea.Batch(cmd, dispensable(s.loadGraphs()))
 	s.updateDemand()
 	if changed {
 		s.draw()
@@ -258,7 +259,7 @@ func (s *shell) receive(msg snapshotMsg) tea.Cmd {
 	rewound := s.resetAfterSeek(s.raw)
 	cmd := s.addSnapshot(diagnosis.Acknowledged(s.raw, s.acks))
 	s.past.Add(s.Latest, msg.threads, s.Newest)
-	return tea.Batch(s.wait, cmd, rewound, s.loadDay(), s.alarm.ring(&s.Console))
+	return tea.Batch(s.wait, cmd, rewound, s.alarm.ring(&s.Console))
 }
 
 // handleResult handles the results of background work.

@@ -17,6 +17,7 @@ var Slow = []*Statement{
 	View,
 	Transactions,
 	Digests,
+	accountCounts,
 	ByAccount,
 	ByHost,
 	BySchema,

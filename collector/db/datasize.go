@@ -6,18 +6,33 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// dataSize sums the tablespace files, which is roughly what an SST transfers. INFORMATION_SCHEMA.TABLES would have to
-// open every table.
+// tablespaces selects from the list of InnoDB's files. INFORMATION_SCHEMA.TABLES would have to open every table.
+func tablespaces(list, rest string, columns ...string) []Form {
+	const from = " FROM information_schema."
+	return []Form{
+		{Flavours: MySQLFamily, Since: 80000, SQL: list + from + "INNODB_TABLESPACES" + rest, Columns: columns},
+		{SQL: list + from + "INNODB_SYS_TABLESPACES" + rest, Columns: columns},
+	}
+}
+
+// dataSize sums the tablespace files, which is roughly what an SST transfers.
 func dataSize(to *model.Num) *Statement {
-	const sum = "SELECT SUM(FILE_SIZE) AS SIZE FROM information_schema."
 	return &Statement{
-		Name: "data size", Grant: "PROCESS",
-		Forms: []Form{
-			{Flavours: MySQLFamily, Since: 80000, SQL: sum + "INNODB_TABLESPACES", Columns: []string{"SIZE"}},
-			{SQL: sum + "INNODB_SYS_TABLESPACES", Columns: []string{"SIZE"}},
-		},
+		Name: "data size", Grant: "PROCESS", Forms: tablespaces("SELECT SUM(FILE_SIZE) AS SIZE", "", "SIZE"),
 		Row: func(_ *model.Sample, r Row) { *to = r.Num(0) },
 	}
+}
+
+// TableSizes returns the bytes of the files of the largest tables, by schema.table. Partitions count for their table.
+func (s *Session) TableSizes(ctx context.Context, most int) (map[string]int64, error) {
+	sizes := map[string]int64{}
+	statement := &Statement{
+		Name: "table sizes", Grant: "PROCESS",
+		Forms: tablespaces("SELECT SUBSTRING_INDEX(NAME, '#', 1) AS table_name, SUM(FILE_SIZE) AS SIZE",
+			" WHERE LOCATE('/', NAME) > 0 GROUP BY 1 ORDER BY 2 DESC LIMIT %d", "table_name", "SIZE"),
+		Row: func(_ *model.Sample, r Row) { sizes[tableOfFile(r.Word(0, 700))] += r.Num(1).V },
+	}
+	return sizes, s.Ask(ctx, statement, &model.Sample{Server: s.Server}, most)
 }
 
 // DataSize returns the size of the server's InnoDB tablespaces in bytes.

@@ -1,4 +1,4 @@
-// Package prometheus loads the last day of node metrics from a Prometheus-compatible server that scrapes
+// Package prometheus loads the past of node metrics from a Prometheus-compatible server that scrapes
 // mysqld_exporter.
 // It draws nothing and never contacts the cluster. Start at Read in history.go.
 package prometheus

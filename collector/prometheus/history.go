@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/model/metrics"
 )
 
@@ -20,20 +23,19 @@ type metricQuery struct {
 }
 
 const (
-	certFailures = `rate(mysql_global_status_wsrep_local_cert_failures%[1]s[4m])`
-	aborts       = `rate(mysql_global_status_wsrep_local_bf_aborts%[1]s[4m])`
+	certFailures = `rate(mysql_global_status_wsrep_local_cert_failures%[1]s[%[2]dm])`
+	aborts       = `rate(mysql_global_status_wsrep_local_bf_aborts%[1]s[%[2]dm])`
 )
 
-// series has the PromQL for each metric; %s is the node selector. Rates use a four-minute window because many servers
-// scrape only once a minute.
+// series has the PromQL for each metric; its arguments are the node selector and the minutes of a rate's window.
 var series = []metricQuery{
-	{metrics.Paused, "paused", `rate(mysql_global_status_wsrep_flow_control_paused_ns%s[4m]) / 1e9`},
-	{metrics.RecvQueue, "recvq", `mysql_global_status_wsrep_local_recv_queue%s`},
-	{metrics.SendQueue, "sendq", `mysql_global_status_wsrep_local_send_queue%s`},
-	{metrics.Replicated, "replicated", `rate(mysql_global_status_wsrep_replicated%s[4m])`},
-	{metrics.Received, "received", `rate(mysql_global_status_wsrep_received%s[4m])`},
-	{metrics.Questions, "questions", `rate(mysql_global_status_questions%s[4m])`},
-	{metrics.Running, "running", `mysql_global_status_threads_running%s`},
+	{metrics.Paused, "paused", `rate(mysql_global_status_wsrep_flow_control_paused_ns%[1]s[%[2]dm]) / 1e9`},
+	{metrics.RecvQueue, "recvq", `mysql_global_status_wsrep_local_recv_queue%[1]s`},
+	{metrics.SendQueue, "sendq", `mysql_global_status_wsrep_local_send_queue%[1]s`},
+	{metrics.Replicated, "replicated", `rate(mysql_global_status_wsrep_replicated%[1]s[%[2]dm])`},
+	{metrics.Received, "received", `rate(mysql_global_status_wsrep_received%[1]s[%[2]dm])`},
+	{metrics.Questions, "questions", `rate(mysql_global_status_questions%[1]s[%[2]dm])`},
+	{metrics.Running, "running", `mysql_global_status_threads_running%[1]s`},
 	{metrics.Conflicts, "conflicts", certFailures + " > " + aborts + " or " + aborts}, // the greater: they overlap
 }
 
@@ -42,48 +44,73 @@ const (
 	readTimeout = 15 * time.Second
 )
 
-// Read returns the 24 hours before until. Errors are a single line and contain no password.
-func (s *Server) Read(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
+// Read implements longterm.Source, for graphs only. Errors are a single line and contain no password.
+func (s *Server) Read(ctx context.Context, q longterm.Query) ([]longterm.Interval, error) {
+	known := hostsOf(q.Nodes)
+	if len(known) == 0 { // Only who draws graphs names the nodes.
+		return nil, nil
+	}
+	all, err := s.read(ctx, q, known)
+	if err != nil {
+		return nil, fmt.Errorf("no earlier graphs from %v: %w", s, err)
+	}
+	return all, nil
+}
+
+func (s *Server) read(ctx context.Context, q longterm.Query, known hosts) ([]longterm.Interval, error) {
+	const leastWindow = 4 // minutes; many servers scrape only once a minute
 	ctx, stop := context.WithTimeout(ctx, readTimeout)
 	defer stop()
-	known := hostsOf(nodes)
-	if len(known) == 0 {
-		return nil, errors.New("no node has a name to look for")
-	}
+	step := min(q.Step, 6*time.Hour) // A gauge is read at one moment of each step.
+	step *= time.Duration(1 + int(q.To.Sub(q.From)/step)*len(series)*len(q.Nodes)/maxPoints)
 	var parts []string
-	for _, q := range series {
-		parts = append(parts, fmt.Sprintf(`label_replace(%s, "galeratop", "%s", "", "")`, fmt.Sprintf(q.query, selector(known)), q.name))
+	for _, one := range series {
+		query := fmt.Sprintf(one.query, selector(known), max(leastWindow, int(step.Minutes())))
+		parts = append(parts, fmt.Sprintf(`label_replace(%s, "galeratop", "%s", "", "")`, query, one.name))
 	}
-	minutes := 1 + int(metrics.DaySpan/time.Minute)*len(series)*len(nodes)/maxPoints
-	list, err := s.queryRange(ctx, strings.Join(parts, " or "), until, minutes)
+	list, err := s.queryRange(ctx, strings.Join(parts, " or "), q, step)
 	if err != nil {
 		return nil, err
 	}
-	day, found := metrics.NewDay(), 0
+	byTime := map[time.Time]*longterm.Interval{}
 	for i := range list {
-		node := known.node(list[i].Metric["instance"])
-		at := slices.IndexFunc(series, func(q metricQuery) bool { return q.name == list[i].Metric["galeratop"] })
-		if node == "" || at < 0 {
+		id := known.node(list[i].Metric["instance"])
+		node := lists.Find(q.Nodes, func(n *model.Node) bool { return n.ID == id })
+		at := slices.IndexFunc(series, func(one metricQuery) bool { return one.name == list[i].Metric["galeratop"] })
+		if node != nil && at >= 0 {
+			addPoints(byTime, list[i].Values, step, node.Name, series[at].metric)
+		}
+	}
+	if len(byTime) == 0 {
+		return nil, s.noMatchError(ctx, q)
+	}
+	all := make([]longterm.Interval, 0, len(byTime))
+	for _, at := range slices.SortedFunc(maps.Keys(byTime), time.Time.Compare) {
+		all = append(all, *byTime[at])
+	}
+	return all, nil
+}
+
+// addPoints lets each point stand for the step that ends with it.
+func addPoints(to map[time.Time]*longterm.Interval, points []point, step time.Duration, node string, m metrics.Metric) {
+	for _, p := range points {
+		if p.value < 0 {
 			continue
 		}
-		found++
-		for _, p := range list[i].Values {
-			for m := range minutes {
-				if t := p.at.Add(time.Duration(m) * time.Minute); !t.After(until) {
-					day.Fill(node, series[at].metric, t, p.value)
-				}
-			}
+		if to[p.at] == nil {
+			to[p.at] = &longterm.Interval{From: p.at.Add(-step), To: p.at, Nodes: map[string]longterm.Values{}}
 		}
+		nodes := to[p.at].Nodes
+		if nodes[node] == nil {
+			nodes[node] = longterm.Values{}
+		}
+		nodes[node][m.String()] = longterm.Value{Mean: float32(p.value)}
 	}
-	if found == 0 {
-		return nil, s.noMatchError(ctx, until)
-	}
-	return day, nil
 }
 
 // noMatchError lists the instances that the server has, when none matches a node.
-func (s *Server) noMatchError(ctx context.Context, until time.Time) error {
-	list, err := s.queryRange(ctx, "group by (instance) (mysql_up)", until, int(metrics.DaySpan/time.Minute))
+func (s *Server) noMatchError(ctx context.Context, q longterm.Query) error {
+	list, err := s.queryRange(ctx, "group by (instance) (mysql_up)", q, q.To.Sub(q.From))
 	if err != nil {
 		return err
 	}

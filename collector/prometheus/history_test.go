@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/longterm"
 )
 
 // nodes are db1 to db3, as one console sees them.
@@ -19,6 +20,10 @@ func nodes() []*model.Node {
 		n.Address, n.Sample.Server.Hostname = "10.0.0."+string(rune('1'+i))+":3306", n.Name+".shop.example"
 	}
 	return out
+}
+
+func dayOf(nodes []*model.Node, until time.Time) longterm.Query {
+	return longterm.Query{From: until.Add(-longterm.Day), To: until, Step: time.Minute, Nodes: nodes}
 }
 
 // serve starts a server that answers every query with text, and records the requests.
@@ -70,12 +75,13 @@ func TestARealResponseIsParsed(t *testing.T) {
 		n.Address = "127.131.103.1" + string(rune('1'+i)) + ":13306"
 	}
 	until := recordedAt
-	day, err := s.Read(t.Context(), list, until)
+	all, err := s.Read(t.Context(), dayOf(list, until))
 	if err != nil {
 		t.Fatal(err)
 	}
+	day := longterm.Minutes(all, list)
 	for _, q := range series {
-		if v := day.Columns("db1:3306", q.metric, until, 1, make([]model.Real, 1))[0]; !v.Known {
+		if v := day.Columns("db1:3306", q.metric, until.Add(-time.Minute), 1, make([]model.Real, 1))[0]; !v.Known {
 			t.Errorf("%s is not known", q.name)
 		}
 	}
@@ -97,7 +103,7 @@ func TestErrorsDoNotRevealThePassword(t *testing.T) {
 	for want, s := range map[string]*Server{
 		"connection refused": down, "no metrics of mysqld_exporter": empty, "401 Unauthorized": denied, "not answer like Prometheus": page, "query": wrong,
 	} {
-		_, err := s.Read(t.Context(), nodes(), time.Now())
+		_, err := s.Read(t.Context(), dayOf(nodes(), time.Now()))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") || strings.ContainsAny(err.Error(), "\x1b\n") {
 			t.Errorf("%q instead of %s", err, want)
 		}

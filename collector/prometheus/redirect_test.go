@@ -35,7 +35,8 @@ func redirecting(t *testing.T, status int, to string) *Server {
 
 func TestAQuerySurvivesARedirectOnItsServer(t *testing.T) {
 	for _, status := range []int{301, 302, 303, 307, 308} {
-		if rows, err := redirecting(t, status, "/moved").queryRange(t.Context(), "up", time.Now(), 1); err != nil || len(rows) != 1 {
+		rows, err := redirecting(t, status, "/moved").queryRange(t.Context(), "up", dayOf(nil, time.Now()), time.Minute)
+		if err != nil || len(rows) != 1 {
 			t.Errorf("%d: %v, %v", status, rows, err)
 		}
 	}
@@ -45,7 +46,7 @@ func TestOtherRedirectsAreNamedAndNotFollowed(t *testing.T) {
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("another server was asked") }))
 	defer other.Close()
 	for _, to := range []string{other.URL + "/?token=secret", "/loop", "/login?token=secret"} {
-		_, err := redirecting(t, 307, to).queryRange(t.Context(), "up", time.Now(), 1)
+		_, err := redirecting(t, 307, to).queryRange(t.Context(), "up", dayOf(nil, time.Now()), time.Minute)
 		if _, ok := errors.AsType[*redirectError](err); !ok || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: %v", to, err)
 		}

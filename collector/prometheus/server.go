@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/longterm"
 )
 
 // Server is a Prometheus-compatible server.
@@ -83,11 +83,11 @@ func (p *point) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// queryRange evaluates a query over the 24 hours before until, with a step of the given minutes.
-func (s *Server) queryRange(ctx context.Context, query string, until time.Time, minutes int) ([]row, error) {
+// queryRange evaluates a query over a period.
+func (s *Server) queryRange(ctx context.Context, query string, q longterm.Query, step time.Duration) ([]row, error) {
 	form := url.Values{
-		"query": {query}, "step": {strconv.Itoa(60 * minutes)},
-		"start": {strconv.FormatInt(until.Add(-metrics.DaySpan).Unix(), 10)}, "end": {strconv.FormatInt(until.Unix(), 10)},
+		"query": {query}, "step": {strconv.Itoa(int(step.Seconds()))},
+		"start": {strconv.FormatInt(q.From.Unix(), 10)}, "end": {strconv.FormatInt(q.To.Unix(), 10)},
 	}
 	address := s.address + "/api/v1/query_range"
 	res, err := s.post(ctx, address, form)

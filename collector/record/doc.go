@@ -1,3 +1,3 @@
-// Package record stores snapshots: in memory for rewinding the console, and in files for replay. It queries no servers
-// and draws no screens. Start at memory.go, or at format.go for the files.
+// Package record stores snapshots: in memory for rewinding the console, in files for replay, and as a summary for 90
+// days. It queries no servers and draws no screens. Start at memory.go, or at format.go and summary.go for the files.
 package record

@@ -36,6 +36,8 @@ type head struct {
 	To      time.Time `json:"to"`   // of the last
 	Lines   int       `json:"lines"`
 	Size    int64     `json:"size"` // compressed
+	// Frames has the sizes of the lines of a summary, each of which is compressed by itself.
+	Frames []int64 `json:"frames,omitempty"`
 }
 
 // line is a snapshot with only its new events and changed threads.

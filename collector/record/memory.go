@@ -155,6 +155,9 @@ func share(s, before *model.Sample) (size int) {
 	if ids := s.Slow.OSThreads; ids != nil && ids != before.Slow.OSThreads {
 		size += 32 * len(ids.Of)
 	}
+	if counts := s.Slow.Accounts; counts != nil && counts != before.Slow.Accounts {
+		size += memberSize * len(counts.Of)
+	}
 	return size + sizeOfLocks(s, before) + shareDigests(s, before.Slow.Digests)
 }
 

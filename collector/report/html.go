@@ -28,6 +28,7 @@ var (
 func (r *Report) HTML(out io.Writer) error {
 	return writePage(out, "Health of "+r.Cluster, r.At,
 		r.htmlVerdict(),
+		g.Iff(r.Period != nil, func() g.Node { return r.Period.html() }),
 		g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.ClusterItems(), htmlFinding))),
 		r.htmlChecks(),
 		g.Iff(r.Headroom != nil, r.htmlHeadroom),
@@ -119,7 +120,9 @@ func (r *Report) htmlCapacity() g.Node {
 
 func (r *Report) htmlHeadroom() g.Node {
 	return section("Headroom", h.P(g.Text(r.Headroom.Summary())), htmlFigures("Headroom", r.Headroom.Table()),
-		h.Ul(h.Class("dim"), items(r.Headroom.Notes())))
+		h.Ul(h.Class("dim"), items(r.Headroom.Notes())),
+		g.Map(r.Headroom.Outlook(), func(line string) g.Node { return h.P(g.Text(line)) }),
+		g.Iff(len(r.Headroom.Weeks) > 0, func() g.Node { return htmlFigures("Growth by week", r.Headroom.GrowthTable()) }))
 }
 
 // htmlFigures takes the first row and the first column for headers.
@@ -157,13 +160,7 @@ func (r *Report) htmlSince() g.Node {
 			g.Map(c.Growth, func(t Growth) g.Node {
 				return h.Li(g.Textf("%s grew by %s to %s", t.Table, humanize.Bytes(t.Bytes), humanize.Bytes(t.Now)))
 			}),
-			g.Map(c.Trends, func(t Trend) g.Node { return h.Li(g.Text(t.Summary()+": "), literal(t.Text)) })),
-		g.If(len(c.Incidents) > 0, g.Group{
-			h.P(g.Text("Recorded incidents"), g.If(c.Earlier > 0, g.Textf(", after %d earlier ones", c.Earlier)), g.Text(":")),
-			h.Ul(g.Map(c.Incidents, func(e model.Event) g.Node {
-				return h.Li(g.Text(e.At.Format(time.DateTime)+" "), h.Strong(level(e.Level, "")), g.Text(" "+e.Text))
-			})),
-		}))
+			g.Map(c.Trends, func(t Trend) g.Node { return h.Li(g.Text(t.Summary()+": "), literal(t.Text)) })))
 }
 
 func htmlGap(gap Gap) g.Node {

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +25,9 @@ func (r *Report) Markdown(out io.Writer) error {
 	}
 	bullets(&b, r.Topology)
 	bullets(&b, r.Backups)
+	if r.Period != nil {
+		r.Period.markdown(&b)
+	}
 	if now := r.ClusterItems(); len(now) > 0 {
 		b.WriteString("\n## The cluster\n")
 		for i := range now {
@@ -132,12 +136,6 @@ func (r *Report) since(b *strings.Builder) {
 	for _, t := range r.Since.Trends {
 		fmt.Fprintf(b, "- %s: %s\n", t.Summary(), code(t.Text))
 	}
-	if r.Since.Earlier > 0 {
-		fmt.Fprintf(b, "- %d incidents before these\n", r.Since.Earlier)
-	}
-	for _, e := range r.Since.Incidents {
-		fmt.Fprintf(b, "- %s, %s: %s\n", e.At.Format(time.DateTime), e.Level, cell(e.Text))
-	}
 }
 
 func (r *Report) capacity(b *strings.Builder) {
@@ -155,7 +153,11 @@ func (r *Report) headroom(b *strings.Builder) {
 	}
 	b.WriteString("\n## Headroom\n\n" + cell(r.Headroom.Summary()) + "\n\n")
 	markdownTable(b, r.Headroom.Table())
-	bullets(b, r.Headroom.Notes())
+	bullets(b, slices.Concat(r.Headroom.Notes(), r.Headroom.Outlook()))
+	if len(r.Headroom.Weeks) > 0 {
+		b.WriteString("\n")
+		markdownTable(b, r.Headroom.GrowthTable())
+	}
 }
 
 // markdownTable takes the first row for the header.

@@ -37,6 +37,8 @@ type Report struct {
 	Findings    []model.Finding `json:"findings"` // from the diagnosis rules, as in the console
 	Checked     Checked         `json:"checked"`
 	Since       *Change         `json:"since,omitempty"`
+	// Period is nil without --since, or without a history.
+	Period *Period `json:"period,omitempty"`
 	// Headroom is what limits growth. It is nil in the reports of earlier versions.
 	Headroom *headroom.Load `json:"headroom,omitempty"`
 	// Edition rises when a check stops reporting something, so that a comparison does not take that for a repair.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/galeratop/galeratop/collector/report/servers"
 	"github.com/galeratop/galeratop/internal/humanize"
-	"github.com/galeratop/galeratop/model"
 )
 
 // Trend compares a statement's mean time before and since the earlier report.
@@ -42,16 +41,4 @@ func trends(before, now []servers.Query) (out []Trend) {
 		}
 	}
 	return out
-}
-
-const maxIncidents = 100
-
-// AddIncident adds a recorded event if it is a warning or critical finding.
-func (c *Change) AddIncident(e model.Event) {
-	if e.Kind != model.EventFinding || e.Level < model.LevelWarning {
-		return
-	}
-	if c.Incidents = append(c.Incidents, e); len(c.Incidents) > maxIncidents {
-		c.Incidents, c.Earlier = c.Incidents[1:], c.Earlier+1
-	}
 }

@@ -1,5 +1,5 @@
 // Package changes compares the time before a moment with the time after it, and ranks what changed by its cost.
-// Start at Across.
+// Across does so for snapshots, Between for the history, and Dearer finds the moments by itself.
 package changes
 
 import (
@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/topsql"
 )
@@ -37,8 +38,11 @@ const Steps = 8
 type Row struct {
 	Kind Kind
 	// Name is a statement's normal form, an account or a setting. It is empty for a schema change that was only counted.
-	Name  string
-	Nodes []string // names; none for a rate that is the sum of all
+	Name string
+	// Nodes are names. A rate that is the sum of all has none, and so has a schema change whose sender is unknown.
+	Nodes []string
+	// Accounts are those that a statement which got worse comes from, as far as is known.
+	Accounts []string
 	// Verb is the kind of a schema change that was only counted, such as DROP INDEX.
 	Verb string
 
@@ -52,7 +56,7 @@ type Row struct {
 
 	// Was and Is are the values of a setting.
 	Was, Is string
-	// A setting or the schema changed between From and To.
+	// A setting or the schema changed between From and To. For a statement, they are when the history first shows it.
 	From, To time.Time
 }
 
@@ -68,6 +72,8 @@ type Report struct {
 	Counted       bool          // the servers counted the statements; otherwise they were sampled
 	// Unexplained is true if more rows are read, and no statement is even suspected yet.
 	Unexplained bool
+	// Incidents are those of the history. The console has its own events for what it remembers.
+	Incidents []model.Event
 }
 
 // Across compares the time from a moment until another with as long a time before it, and with a minute at least.
@@ -78,11 +84,22 @@ func Across(past Past, oldest, moment, until time.Time, recent []*model.Snapshot
 	if start.Before(oldest) {
 		start = oldest.Add(-time.Nanosecond)
 	}
-	before, after := newPeriod(past, start, moment), newPeriod(past, moment, until)
-	r := &Report{Counted: before.countable() && after.countable()}
-	before.read(past, r.Counted)
-	after.read(past, r.Counted)
-	r.Before, r.After = before.top.Covered(), after.top.Covered()
+	earlier, later := remember(past, start, moment), remember(past, moment, until)
+	counted := earlier.countable() && later.countable()
+	before, after := earlier.period(past, counted), later.period(past, counted)
+	r := compare(before, after)
+	r.Counted = counted
+	if hasUnexplainedReads(r.Rows) {
+		r.addSuspect(before, after, recent)
+	}
+	slices.SortFunc(r.Rows, byCost)
+	r.addEdits(editsIn(past(start, until)), moment)
+	return r
+}
+
+func compare(before, after *period) *Report {
+	seconds := func(p *period) time.Duration { return time.Duration(p.seconds * float64(time.Second)) }
+	r := &Report{Before: seconds(before), After: seconds(after), Counted: before.isCounted() && after.isCounted()}
 	for _, row := range slices.Concat(statements(before, after), accounts(before, after), rates(before, after)) {
 		switch {
 		case row.Change.Certain():
@@ -92,13 +109,38 @@ func Across(past Past, oldest, moment, until time.Time, recent []*model.Snapshot
 		}
 	}
 	slices.SortFunc(r.Unsure, byCost)
-	if hasUnexplainedReads(r.Rows) {
-		r.addSuspect(before, after, recent)
-	}
-	slices.SortFunc(r.Rows, byCost)
-	edits := slices.DeleteFunc(Edits(past(start, until)), func(e Row) bool { return !e.To.After(moment) })
-	r.Rows = slices.Insert(r.Rows, placeOfEdits(r.Rows), edits...)
 	return r
+}
+
+func (p *period) isCounted() bool { return !p.mayMiss || p.whole().AllCalls > 0 }
+
+func editsIn(snapshots iter.Seq[*model.Snapshot]) []longterm.Edit {
+	var editor longterm.Editor
+	for s := range snapshots {
+		editor.Add(s)
+	}
+	return editor.Reports
+}
+
+// Edits returns the changes of settings and schemas that snapshots show, the newest first.
+func Edits(snapshots iter.Seq[*model.Snapshot]) []Row { return RowsOf(editsIn(snapshots)) }
+
+// RowsOf returns each change that is reported once, the newest first.
+func RowsOf(reports []longterm.Edit) (rows []Row) {
+	for _, e := range longterm.Settled(reports) {
+		row := Row{Kind: Schema, Name: e.Statement, Verb: e.Verb, Nodes: e.Nodes, From: e.From, To: e.To}
+		if e.Setting != "" {
+			row.Kind, row.Name, row.Was, row.Is = Setting, e.Setting, e.Was, e.Is
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// addEdits lists those that were made after a moment.
+func (r *Report) addEdits(reports []longterm.Edit, moment time.Time) {
+	edits := slices.DeleteFunc(RowsOf(reports), func(e Row) bool { return !e.To.After(moment) })
+	r.Rows = slices.Insert(r.Rows, placeOfEdits(r.Rows), edits...)
 }
 
 // isUnsure reports whether a statement seems to cost more, although that may be chance.
@@ -110,9 +152,10 @@ func (r *Row) isUnsure() bool {
 // Worse reports whether the change costs time, or is suspected to.
 func (r *Row) Worse() bool { return r.Change.Worse() || r.Suspect }
 
-// byCost puts what got worse first.
+// byCost puts what fails first, and then what got worse.
 func byCost(a, b Row) int {
 	return cmp.Or(
+		lists.FalseFirst(b.Change == topsql.Failing, a.Change == topsql.Failing),
 		lists.FalseFirst(b.Worse(), a.Worse()), cmp.Compare(math.Abs(b.Cost()), math.Abs(a.Cost())),
 		cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Metric, b.Metric),
 		slices.Compare(a.Nodes, b.Nodes),
@@ -124,9 +167,25 @@ func byCost(a, b Row) int {
 func placeOfEdits(rows []Row) int {
 	for place := range rows {
 		cost := rows[place].Cost()
+		if rows[place].Change == topsql.Failing {
+			continue
+		}
 		if cost <= 0 || (place >= 2 && cost < 1) {
 			return place
 		}
 	}
 	return len(rows)
+}
+
+// Rename replaces the names of accounts.
+func Rename(rows []Row, name func(string) string) {
+	for i := range rows {
+		r := &rows[i]
+		if r.Kind == Account {
+			r.Name = name(r.Name)
+		}
+		for k := range r.Accounts {
+			r.Accounts[k] = name(r.Accounts[k])
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -12,30 +13,30 @@ import (
 )
 
 func statements(before, after *period) (rows []Row) {
-	periods := [2]*period{before, after}
-	found := [2][]topsql.Row{before.top.Rows(false), after.top.Rows(false)}
-	keyOf := keysOf(slices.Concat(found[0], found[1]))
-	groups := map[string][2][]*topsql.Row{}
-	var whole [2]float64
-	for side := range found {
-		for i := range found[side] {
-			r := &found[side][i]
-			whole[side] += r.All.Load * periods[side].seconds()
-			if r.Kind != topsql.Statement || threads.DefinesTables(r.Text) {
+	keyOf := keysOf(slices.Concat(before.statements, after.statements))
+	groups := map[string][2][]*use{}
+	for side, p := range [2]*period{before, after} {
+		for i := range p.statements {
+			u := &p.statements[i]
+			if u.Kind != topsql.Statement || threads.DefinesTables(u.Text) {
 				continue
 			}
-			key := keyOf(r.Text)
+			key := keyOf(u.Text)
 			group := groups[key]
-			group[side] = append(group[side], r)
+			group[side] = append(group[side], u)
 			groups[key] = group
 		}
 	}
+	all := [2]topsql.Usage{before.whole(), after.whole()}
 	for key, group := range groups {
-		row := Row{Kind: Statement, Name: key, Statement: slices.Concat(group[1], group[0])[0]}
+		row := Row{Kind: Statement, Name: key, Statement: slices.Concat(group[1], group[0])[0].Row}
 		var was, is []model.Real
-		row.Before, was = before.usageOf(group[0], whole[0])
-		row.After, is = after.usageOf(group[1], whole[1])
+		row.Before, was = before.usageOf(group[0], all[0])
+		row.After, is = after.usageOf(group[1], all[1])
 		row.Change, row.Graph = topsql.Compare(row.Before, row.After), slices.Concat(was, is)
+		if row.Change.Worse() {
+			row.Accounts = accountsOf(&row, slices.Concat(group[1], group[0]), before, after)
+		}
 		rows = append(rows, row)
 	}
 	return rows
@@ -43,12 +44,11 @@ func statements(before, after *period) (rows []Row) {
 
 // keysOf gives one key to a statement of which samples have read only the start, and to all that begin like it. How
 // much is read depends on the pane that was open, and that must not look like a change.
-func keysOf(rows []topsql.Row) func(text string) string {
+func keysOf(uses []use) func(text string) string {
 	var starts []string
-	for i := range rows {
-		start, cut := strings.CutSuffix(rows[i].Text, sqltext.CutMark)
-		isSampled := rows[i].All.AtMost
-		if isSampled && (cut || !rows[i].Whole) { // a text that is cut between two clauses looks whole
+	for i := range uses {
+		start, cut := strings.CutSuffix(uses[i].Text, sqltext.CutMark)
+		if start != "" && (uses[i].partial || (cut && uses[i].usage.Sampled)) { // a text cut between clauses looks whole
 			starts = append(starts, start)
 		}
 	}
@@ -63,15 +63,70 @@ func keysOf(rows []topsql.Row) func(text string) string {
 	}
 }
 
-func (p *period) usageOf(rows []*topsql.Row, whole float64) (topsql.Usage, []model.Real) {
-	sum := topsql.Usage{Length: p.seconds(), Whole: whole, Sampled: len(rows) == 0 && p.top.MayMiss()}
-	texts := make([]string, 0, len(rows))
-	for _, r := range rows {
-		u := r.All.Usage(sum.Length)
-		sum.Time, sum.Calls, sum.Sampled = sum.Time+u.Time, sum.Calls+u.Calls, sum.Sampled || u.Sampled
-		texts = append(texts, r.Text)
+// whole returns the usage of a statement that has not run.
+func (p *period) whole() topsql.Usage {
+	all := topsql.Usage{Length: p.seconds, Sampled: p.mayMiss}
+	for i := range p.statements {
+		u := &p.statements[i].usage
+		all.Whole += u.Time
+		if !u.Sampled {
+			all.AllCalls += u.Calls
+		}
 	}
-	return sum, p.course.Points(texts)
+	return all
+}
+
+func (p *period) usageOf(uses []*use, sum topsql.Usage) (topsql.Usage, []model.Real) {
+	sum.Sampled = sum.Sampled && len(uses) == 0
+	var loads [Steps]float64
+	for _, u := range uses {
+		sum.Time, sum.Calls, sum.Failed = sum.Time+u.usage.Time, sum.Calls+u.usage.Calls, sum.Failed+u.usage.Failed
+		sum.Sampled = sum.Sampled || u.usage.Sampled
+		for step, load := range u.loads {
+			loads[step] += load
+		}
+	}
+	return sum, p.graph(func(step int) float64 { return loads[step] })
+}
+
+// accountsOf says whose statement has changed. Digests have no account, and samples seldom catch a short statement. But
+// its calls and errors are also in the counters of its account.
+func accountsOf(r *Row, uses []*use, before, after *period) (seen []string) {
+	for _, u := range uses {
+		for _, name := range u.Accounts {
+			seen = lists.AppendNew(seen, name)
+		}
+	}
+	fails := r.Change == topsql.Failing
+	if r.After.Sampled || r.Change == topsql.Slower || (len(seen) == 1 && !fails) {
+		return seen
+	}
+	rise := r.After.Rate() - r.Before.Rate()
+	count := func(a *accountUse) float32 { return a.Calls }
+	if fails {
+		rise = r.After.Failed/r.After.Length - r.Before.Failed/r.Before.Length
+		count = func(a *accountUse) float32 { return a.Failed }
+	}
+	var enough, alike []string
+	for name, a := range after.accounts {
+		own := float64(count(a)) / after.seconds
+		if was := before.accounts[name]; was != nil {
+			own -= float64(count(was)) / before.seconds
+		}
+		if own >= rise/2 {
+			enough = append(enough, name)
+		}
+		if own >= rise/2 && own <= 2*rise {
+			alike = append(alike, name)
+		}
+	}
+	switch {
+	case len(enough) == 1:
+		return enough
+	case len(alike) == 1 && fails: // More calls of the others may be just more visitors.
+		return alike
+	}
+	return seen
 }
 
 func accounts(before, after *period) (rows []Row) {
@@ -89,7 +144,14 @@ func accounts(before, after *period) (rows []Row) {
 }
 
 func (p *period) usageOfAccount(name string) (topsql.Usage, []model.Real) {
-	account := seriesOf(p.accounts, name)
-	load, graph := account.mean(&p.looks)
-	return topsql.Usage{Length: p.seconds(), Time: load * p.seconds(), Calls: account.calls, Sampled: true}, graph
+	a, watched := p.accounts[name], 0.0
+	if a == nil {
+		a = &accountUse{}
+	}
+	for _, seconds := range p.watched {
+		watched += seconds
+	}
+	load := float64(a.Seconds) / max(watched, 1e-9)
+	return topsql.Usage{Length: p.seconds, Time: load * p.seconds, Calls: float64(a.Sightings), Sampled: true},
+		p.graph(func(step int) float64 { return a.busy[step] / p.watched[step] })
 }

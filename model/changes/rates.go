@@ -12,34 +12,15 @@ import (
 // leastChange has the metrics that are compared, each with the smallest change that matters.
 var leastChange = map[metrics.Metric]float64{
 	metrics.Replicated: 5, metrics.Questions: 5, metrics.Running: 8, metrics.RowsRead: 10_000,
-	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1,
+	metrics.Paused: 0.05, metrics.RecvQueue: 20, metrics.Conflicts: 1, metrics.Failed: 1,
 }
 
 // summed has the metrics whose sum over the nodes is the work of the cluster.
-var summed = []metrics.Metric{metrics.Replicated, metrics.Questions, metrics.RowsRead}
+var summed = []metrics.Metric{metrics.Replicated, metrics.Questions, metrics.RowsRead, metrics.Failed}
 
 type nodeRate struct {
 	node   string // empty for the sum of all
 	metric metrics.Metric
-}
-
-func (p *period) addRates(nodes []*model.Node, step int) {
-	for metric := range leastChange {
-		sum := model.Real{Known: slices.Contains(summed, metric)}
-		for _, n := range nodes {
-			if !n.Up() {
-				continue
-			}
-			v := metric.Of(n)
-			sum.V, sum.Known = sum.V+v.V, sum.Known && v.Known
-			if v.Known {
-				seriesOf(p.rates, nodeRate{n.Name, metric}).add(step, v.V)
-			}
-		}
-		if sum.Known {
-			seriesOf(p.rates, nodeRate{metric: metric}).add(step, sum.V)
-		}
-	}
 }
 
 // rates returns the metrics that have changed. The sum of all nodes shows a change sooner than each node does, and
@@ -75,14 +56,14 @@ func (r *Row) growth() float64 { return r.After.Rate() - r.Before.Rate() }
 // rateOf gives a metric's mean as the Rate of a Usage.
 func rateOf(key nodeRate, before, after *period) Row {
 	usage := func(p *period, rate float64) topsql.Usage {
-		return topsql.Usage{Length: p.seconds(), Calls: rate * p.seconds()}
+		return topsql.Usage{Length: p.seconds, Calls: rate * p.seconds}
 	}
 	earlier, later, least := before.rates[key], after.rates[key], leastChange[key.metric]
 	if earlier == nil || later == nil {
 		return Row{}
 	}
-	was, first := earlier.mean(earlier)
-	is, second := later.mean(later)
+	was, first := earlier.mean()
+	is, second := later.mean()
 	if math.Abs(is-was) < least {
 		return Row{}
 	}
@@ -92,7 +73,7 @@ func rateOf(key nodeRate, before, after *period) Row {
 	}
 	// Not all metrics are counts, and work comes in lumps, so chance is judged in units of a typical lump.
 	unit := (lump(first, was, before) + lump(second, is, after)) / 2
-	if key.metric == metrics.Questions || key.metric == metrics.Replicated {
+	if key.metric != metrics.RowsRead && slices.Contains(summed, key.metric) {
 		// A rise in the middle of a period looks like a lump too. One scan can dwarf all other rows read, but so many
 		// statements do not come by chance.
 		unit = min(unit, min(was, is)*countersApart)
@@ -117,7 +98,7 @@ func lump(graph []model.Real, mean float64, p *period) float64 {
 	if mean <= 0 || steps < 2 {
 		return 0
 	}
-	return squares / (steps - 1) / mean * max(p.seconds()/steps, countersApart)
+	return squares / (steps - 1) / mean * max(p.seconds/steps, countersApart)
 }
 
 // countersApart is the seconds between two readings of most counters. Shorter steps repeat one reading.

@@ -20,11 +20,12 @@ func hasUnexplainedReads(rows []Row) bool {
 // addSuspect lists the statement whose cost seems to have grown most. A few seconds of fast sampling tell more about
 // that than a minute with one sample a second.
 func (r *Report) addSuspect(before, after *period, recent []*model.Snapshot) {
-	now := &period{top: topsql.NewPeriod(), course: topsql.NewCourse(Steps)}
-	now.top.Past = true
+	now, top := newPeriod(), topsql.NewPeriod()
+	top.Past = true
 	for _, s := range recent {
-		now.top.Add(s)
+		top.Add(s)
 	}
+	now.addTop(top, topsql.NewCourse(Steps))
 	for _, later := range []*period{now, after} {
 		rows := slices.DeleteFunc(statements(before, later), func(row Row) bool { return !row.seemsToGrow() })
 		if len(rows) == 0 {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/model/metrics"
 )
 
@@ -13,6 +14,8 @@ const (
 	DiskTime    model.Resource = "disk_time"
 	Appliers    model.Resource = "appliers"
 	FlowControl model.Resource = "flow_control"
+	LockWaits   model.Resource = "lock_waits"  // sessions that wait for a lock
+	CommitTime  model.Resource = "commit_time" // milliseconds
 )
 
 // gauge says how such a resource is measured.
@@ -30,6 +33,12 @@ var gauges = []gauge{
 	{DiskTime, "disk time", metrics.DiskTime, 1, true},
 	{Appliers, "appliers", metrics.AppliersBusy, 1, false},
 	{FlowControl, "flow control", metrics.PauseCaused, 0.1, false},
+}
+
+// waits have no limit. They tell what a busy minute cost the clients.
+var waits = []gauge{
+	{of: LockWaits, name: "lock waits", metric: metrics.LockWaits},
+	{of: CommitTime, name: "commit time", metric: metrics.CommitTime},
 }
 
 // Gap is why a figure was not measured.
@@ -51,6 +60,8 @@ type Peak struct {
 	Node  string         `json:"node"`
 	Of    model.Resource `json:"resource"`
 	Share model.Real     `json:"share,omitzero"`
+	// Amount takes the place of Share for what has no limit.
+	Amount model.Real `json:"amount,omitzero"`
 	// Minute is when that minute began. It is zero for what is used now, such as disk space.
 	Minute time.Time `json:"minute,omitzero"`
 	// Seconds is how much of the minute was watched.
@@ -58,34 +69,47 @@ type Peak struct {
 	Gap     Gap     `json:"not_measured,omitempty"`
 }
 
-// Load says what limits the growth of a cluster. It holds measured figures, and no forecast.
+// Load says what limits the growth of a cluster.
 type Load struct {
 	// Peaks has CPU, disk time, appliers and flow control for each member, in this order.
 	Peaks [][]Peak `json:"peaks"`
 	// Nearest is the measured resource that is nearest to its limit, those of Of included.
 	Nearest  Peak     `json:"nearest,omitzero"`
 	Takeover Takeover `json:"takeover"`
+	// Waits has lock waits and commit time for each member.
+	Waits [][]Peak `json:"waits,omitempty"`
+	// Since is where the history begins in which the peaks were looked for. It is zero without one.
+	Since     time.Time  `json:"since,omitzero"`
+	Weeks     []Week     `json:"weeks,omitempty"`
+	Forecasts []Forecast `json:"forecasts,omitempty"`
+
+	now time.Time
 }
 
-// Measure finds the busiest minutes of the members in the day up to a snapshot.
-func Measure(s *model.Snapshot, day *metrics.Day) *Load {
-	load, nearest := &Load{Takeover: takeover(s.Members(), day)}, 0.0
+// Measure finds the busiest minutes of the members up to a snapshot: in its day, and in the days of the history.
+func Measure(s *model.Snapshot, day *metrics.Day, past []longterm.Interval) *Load {
+	known := recordOf(s.At, day, past)
+	load, nearest := &Load{Takeover: takeover(s.Members(), known), Weeks: weeksOf(past, s.At), now: s.At}, 0.0
+	load.Forecasts = forecasts(load.Weeks)
+	if len(known.past) > 0 {
+		load.Since = known.past[0].From
+	}
 	consider := func(p Peak, limit float64) {
 		if p.Share.V/limit > nearest {
 			load.Nearest, nearest = p, p.Share.V/limit
 		}
 	}
 	for _, n := range s.Members().Nodes {
-		peaks := make([]Peak, len(gauges))
+		peaks, waited := make([]Peak, len(gauges)), make([]Peak, len(waits))
 		for i, g := range gauges {
-			peaks[i] = busiest(day.Minutes(n.ID, g.metric, s.At), s.At)
-			peaks[i].Node, peaks[i].Of = n.Name, g.of
-			if !peaks[i].Share.Known {
-				peaks[i].Gap = g.whyMissing(n)
-			}
+			peaks[i] = g.peak(n, known)
 			consider(peaks[i], g.limit)
 		}
-		load.Peaks = append(load.Peaks, peaks)
+		for i, g := range waits {
+			waited[i] = g.peak(n, known)
+			waited[i].Amount, waited[i].Share = waited[i].Share, model.Real{}
+		}
+		load.Peaks, load.Waits = append(load.Peaks, peaks), append(load.Waits, waited)
 		for _, l := range Of(n) {
 			if l.Most > 0 {
 				consider(Peak{Node: n.Name, Of: l.Of, Share: model.R(l.Share())}, 1)
@@ -95,20 +119,13 @@ func Measure(s *model.Snapshot, day *metrics.Day) *Load {
 	return load
 }
 
-// busiest returns the minute with the most use. Weighing each by its watched seconds keeps a short burst from passing
-// for a minute.
-func busiest(minutes []metrics.Minute, now time.Time) (peak Peak) {
-	var most metrics.Minute
-	for back, m := range minutes {
-		more := m.Mean*m.Seconds - most.Mean*most.Seconds
-		if m.Seconds < leastSeconds || more < 0 || (more == 0 && m.Seconds <= most.Seconds) {
-			continue
-		}
-		most = m
-		began := now.Truncate(time.Minute).Add(-time.Duration(back) * time.Minute)
-		peak = Peak{Share: model.R(float64(m.Mean)), Minute: began, Seconds: m.Seconds}
+func (g gauge) peak(n *model.Node, known record) Peak {
+	p := busiest(known.peaks(n, g.metric))
+	p.Node, p.Of = n.Name, g.of
+	if !p.Share.Known {
+		p.Gap = g.whyMissing(n)
 	}
-	return peak
+	return p
 }
 
 func (g gauge) whyMissing(n *model.Node) Gap {

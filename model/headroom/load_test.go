@@ -22,7 +22,7 @@ func watch(seconds int, set func(second, index int, n *model.Node)) *headroom.Lo
 		}
 		day.Add(s)
 	}
-	return headroom.Measure(s, day)
+	return headroom.Measure(s, day, nil)
 }
 
 func onHost(n *model.Node, name string, cpu, server float64) {

@@ -41,15 +41,15 @@ type member struct {
 	// limit is its cores or its max_connections; 0 if unknown.
 	limit float64
 	// own is what the server used, in the unit of limit. It moves if the node fails.
-	own []metrics.Minute
+	own []minute
 	// host is the share of limit that all processes used. It is nil for what servers do not share.
-	host []metrics.Minute
+	host []minute
 }
 
-func takeover(s *model.Snapshot, day *metrics.Day) Takeover {
+func takeover(s *model.Snapshot, known record) Takeover {
 	cpu, connections := make([]member, 0, len(s.Nodes)), make([]member, 0, len(s.Nodes))
 	for _, n := range model.NodesWhere(s.Nodes, (*model.Node).Synced) {
-		minutes := func(m metrics.Metric) []metrics.Minute { return day.Minutes(n.ID, m, s.At) }
+		minutes := func(m metrics.Metric) []minute { return known.together(n, m) }
 		cpu = append(cpu, member{n, n.HostUsage().Cores.V, minutes(metrics.ServerCores), minutes(metrics.CPU)})
 		most := float64(setting(n, "max_connections"))
 		connections = append(connections, member{n, most, minutes(metrics.Connections), nil})
@@ -60,8 +60,8 @@ func takeover(s *model.Snapshot, day *metrics.Day) Takeover {
 	if len(cpu) < 2 || fragile {
 		return Takeover{Answer: NoSurvivor}
 	}
-	t := Takeover{Answer: Unknown, CPU: worstMove(s, CPU, cpu)}
-	t.Connections = worstMove(s, model.Connections, connections)
+	t := Takeover{Answer: Unknown, CPU: worstMove(CPU, cpu)}
+	t.Connections = worstMove(model.Connections, connections)
 	switch {
 	case t.CPU.Share.V >= fullCPU || t.Connections.Share.V >= 1:
 		t.Answer = Overloads
@@ -72,8 +72,8 @@ func takeover(s *model.Snapshot, day *metrics.Day) Takeover {
 }
 
 // worstMove tries each failure on each survivor. It is unknown unless all members were measured in the same minute.
-func worstMove(s *model.Snapshot, of model.Resource, all []member) (worst Moved) {
-	minutes := make([]metrics.Minute, len(all[0].own))
+func worstMove(of model.Resource, all []member) (worst Moved) {
+	minutes := slices.Clone(all[0].own)
 	for back := range minutes {
 		minutes[back].Seconds = 60
 		for _, m := range all {
@@ -99,7 +99,7 @@ func worstMove(s *model.Snapshot, of model.Resource, all []member) (worst Moved)
 					minutes[back].Mean = max(minutes[back].Mean, to.host[back].Mean+hostPart*moved)
 				}
 			}
-			peak := busiest(minutes, s.At)
+			peak := busiest(minutes)
 			if peak.Share.Known && (!worst.Share.Known || peak.Share.V > worst.Share.V) {
 				peak.Node, peak.Of = to.Name, of
 				worst = Moved{peak, failed.Name}

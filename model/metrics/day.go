@@ -96,23 +96,20 @@ func (d *Day) Add(s *model.Snapshot) {
 	}
 }
 
-// Fill sets the value of a minute unless it already has one.
-func (d *Day) Fill(node string, m Metric, at time.Time, v float64) {
-	if p := d.at(node, m, at.Unix()/60); p.Mean == noValue && v >= 0 {
-		p.Mean = float32(v)
+// Fill sets the value of a minute, unless that was watched for as long already.
+func (d *Day) Fill(node string, m Metric, at time.Time, v Minute) {
+	if p := d.at(node, m, at.Unix()/60); v.Mean >= 0 && (p.Mean == noValue || v.Seconds > p.Seconds) {
+		*p = v
 	}
 }
 
-// Merge fills the gaps in d from o. Of a minute that both know, the one that was watched for longer stays.
+// Merge fills d from o.
 func (d *Day) Merge(o *Day) {
 	for hour, nodes := range o.hours {
 		for node, h := range nodes {
-			for m := range h {
+			for m := range numMetrics {
 				for i, v := range h[m] {
-					p := d.at(node, Metric(m), hour*60+int64(i)) //nolint:gosec // there are some twenty metrics
-					if p.Mean == noValue || v.Seconds > p.Seconds {
-						*p = v
-					}
+					d.Fill(node, m, time.Unix((hour*60+int64(i))*60, 0), v)
 				}
 			}
 		}

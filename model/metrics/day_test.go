@@ -16,7 +16,7 @@ func TestADayMergesLiveAndImportedMinutes(t *testing.T) {
 		live.Add(&model.Snapshot{At: noon.Add(time.Duration(second) * time.Second), Nodes: []*model.Node{n}})
 	}
 	for minute := range 600 {
-		older.Fill("db1", Questions, noon.Add(time.Duration(2-minute)*time.Minute), 1000)
+		older.Fill("db1", Questions, noon.Add(time.Duration(2-minute)*time.Minute), Minute{Mean: 1000})
 	}
 	live.Merge(older)
 	got := live.Columns("db1", Questions, noon.Add(179*time.Second), 1, make([]model.Real, 5))

@@ -42,8 +42,34 @@ const (
 	DiskTime     // DiskBusy, or the share of the cgroup's disk limit if that is higher
 	AppliersBusy // share of the appliers that have a write-set
 	Connections  // open connections
+
+	Failed     // statements per second
+	CommitTime // milliseconds that a write-set takes to reach the whole group, which each commit waits for
+	DiskUsed   // share of the fullest file system of the server
 	numMetrics
 )
+
+// names are stored in summaries, and so never change.
+var names = [numMetrics]string{
+	Paused: "paused", RecvQueue: "recv_queue", SendQueue: "send_queue", Replicated: "writes", Received: "received",
+	Questions: "queries", Running: "running", Conflicts: "conflicts", PauseCaused: "pause_caused",
+	ReplicaLag: "replica_lag", CPU: "cpu", MemoryUsed: "memory_used", DiskBusy: "disk_busy", DiskLatency: "disk_ms",
+	RowsRead: "rows_read", PoolMisses: "pool_misses", Fsyncs: "fsyncs", Checkpoint: "checkpoint",
+	HistoryLength: "history_length", ServerMemory: "server_memory", Active: "active", LockWaits: "lock_waits",
+	GaleraWaits: "galera_waits", ServerCores: "server_cores", DiskTime: "disk_time", AppliersBusy: "appliers_busy",
+	Connections: "connections", Failed: "failed", CommitTime: "commit_ms", DiskUsed: "disk_used",
+}
+
+func (m Metric) String() string { return names[m] }
+
+// All yields each metric.
+func All(yield func(Metric) bool) {
+	for m := range numMetrics {
+		if !yield(m) {
+			return
+		}
+	}
+}
 
 var metricOf = [numMetrics]func(*model.Node) model.Real{
 	Paused:     func(n *model.Node) model.Real { return n.Rates.Paused },
@@ -106,6 +132,24 @@ var metricOf = [numMetrics]func(*model.Node) model.Real{
 	},
 	AppliersBusy: threads.AppliersBusy,
 	Connections:  func(n *model.Node) model.Real { return float(n.Status().ThreadsConnected) },
+
+	Failed: func(n *model.Node) model.Real { return n.Rates.Failed },
+	CommitTime: func(n *model.Node) model.Real {
+		latency, known := model.ParseLatency(n.Status().EVSReplLatency)
+		return model.Real{V: 1000 * latency.Avg, Known: known && latency.Samples > 0}
+	},
+	DiskUsed: diskUsed,
+}
+
+func diskUsed(n *model.Node) (fullest model.Real) {
+	for _, limits := range [][]model.ResourceLimit{n.Found.HostLimits, n.Found.Disks} {
+		for i := range limits {
+			if l := &limits[i]; l.Of == model.Room && l.Most > 0 {
+				fullest = model.R(max(fullest.V, l.Share()))
+			}
+		}
+	}
+	return fullest
 }
 
 func sessions(part func(threads.Load) float64) func(*model.Node) model.Real {

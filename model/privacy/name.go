@@ -39,6 +39,16 @@ func (r *Redactor) User(name string) string {
 	return p
 }
 
+// Original returns the account that a pseudonym stands for, if it has learned that. Any other name stays as it is.
+func (r *Redactor) Original(pseudonym string) string {
+	for name, p := range r.users {
+		if p == pseudonym {
+			return name
+		}
+	}
+	return pseudonym
+}
+
 // Host returns the pseudonym of a client host, such as host-9d3m5w, and drops the port. Loopback addresses are kept; a
 // client on another node's host gets a pseudonym like any other.
 func (r *Redactor) Host(address string) string {

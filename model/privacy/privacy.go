@@ -281,7 +281,7 @@ func (r *Redactor) Query(sql string) string {
 
 // slow replaces the slow readings in s with redacted copies.
 func (r *Redactor) slow(s *model.Slow) {
-	s.Tallies = nil // only rules read them
+	s.Tallies, s.Accounts = nil, nil // neither is shown or stored
 	s.DropSummaries()
 	s.Detach(func(read *model.Reading) { read.Error = r.Error(read.Error) })
 	r.deadlocks(s)

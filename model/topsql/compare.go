@@ -12,7 +12,9 @@ type Usage struct {
 	// Calls is how many were counted. If Sampled is set, it is how many different calls the samples caught.
 	Calls   float64
 	Sampled bool
-	Whole   float64 // the time that all statements took, beside which a change has to matter
+	Failed  float64 // calls that were counted to end with an error
+	// Whole is the time that all statements took, and AllCalls their number. A change has to matter beside one of them.
+	Whole, AllCalls float64
 }
 
 // Load returns how many threads were busy with it on average.
@@ -34,6 +36,7 @@ func ratio(a, b float64) float64 {
 // Usage returns the figures of a row for a period of that many seconds.
 func (n *Numbers) Usage(length float64) Usage {
 	u := Usage{Length: length, Time: n.Load * length, Calls: n.Rate.V * length, Sampled: n.sampled > 0}
+	u.Failed = n.Failed * length
 	if u.Sampled {
 		u.Calls = max(1, min(n.Calls.V, float64(n.sampled)))
 	}
@@ -52,12 +55,21 @@ const (
 	Faster   Change = "faster"
 	Busier   Change = "busier" // more calls; in samples, more time
 	Quieter  Change = "quieter"
+	Failing  Change = "failing"
 	TooFast  Change = "too_fast"        // samples no longer catch it: it is too fast to be seen, or no longer run
 	TooFew   Change = "too_few_samples" // the figures differ, but that may be chance
 )
 
-// Worse reports whether the change costs time.
-func (c Change) Worse() bool { return c == Appeared || c == Slower || c == Busier }
+// Worse reports whether the change costs time, or fails requests.
+func (c Change) Worse() bool { return c == Appeared || c == Slower || c == Busier || c == Failing }
+
+// Words names a change for people. Samples cannot tell calls from their time.
+func (c Change) Words(sampled bool) string {
+	if sampled && c != Failing {
+		return map[Change]string{Appeared: "new or slower", TooFast: "not seen", Busier: "more time", Quieter: "less time"}[c]
+	}
+	return cmp.Or(map[Change]string{Busier: "more calls", Quieter: "fewer calls", Failing: "fails"}[c], string(c))
+}
 
 // Certain reports whether something has changed.
 func (c Change) Certain() bool { return c != Same && c != TooFew }
@@ -66,6 +78,7 @@ const (
 	callsRatio = 1.5
 	timeRatio  = 2
 	leastShare = 0.01 // of the time of all statements
+	leastCalls = 0.05 // of the calls of all statements: each costs the client a round trip
 	// chanceLimit is a squared number of standard errors. Chance exceeds it once in 2,000 comparisons, which leaves
 	// room for dozens of statements on one screen.
 	chanceLimit = 12
@@ -79,18 +92,38 @@ func Compare(before, after Usage) Change {
 	if before.Length <= 0 || after.Length <= 0 {
 		return TooFew
 	}
+	if beginsToFail(before, after) {
+		return Failing
+	}
 	least := leastShare * max(before.Whole/before.Length, after.Whole/after.Length)
-	change := Same
+	change, matters := Same, math.Abs(after.Load()-before.Load()) >= least
 	if !before.Sampled && !after.Sampled {
 		change = compareMeans(before, after, least)
 	}
-	if change.Certain() || math.Abs(after.Load()-before.Load()) < least {
+	if allCalls := after.AllCalls / after.Length; allCalls > 0 && !after.Sampled && (!before.Sampled || before.Time == 0) {
+		matters = matters || after.Rate()-before.Rate() >= leastCalls*allCalls
+	}
+	if change.Certain() || !matters {
 		return change
 	}
 	if before.Sampled || after.Sampled {
 		return compareSamples(before, after)
 	}
 	return cmp.Or(compareCalls(before, after), change)
+}
+
+// beginsToFail compares the shares of the calls that fail. Some always do, as on a duplicate key.
+func beginsToFail(before, after Usage) bool {
+	const leastFailed, leastShare, growth = 5, 0.01, 3
+	share := ratio(after.Failed, max(after.Calls, after.Failed))
+	if after.Failed < leastFailed || share < leastShare {
+		return false
+	}
+	if before.Calls == 0 || before.Sampled {
+		return before.Failed == 0
+	}
+	return share >= growth*ratio(before.Failed, before.Calls) &&
+		!mayBeChance(before.Failed, after.Failed, before.Calls, after.Calls)
 }
 
 func compareMeans(before, after Usage, least float64) Change {

@@ -2,16 +2,14 @@ package topsql
 
 import (
 	"time"
-
-	"github.com/galeratop/galeratop/model"
 )
 
 // Course records how the load of each statement of a period develops.
 type Course struct {
-	// Loads has the busy threads by the text of a row, for each step. Known says which steps have data.
+	// Loads has the busy threads by the text of a row, for each step.
 	Loads map[string][]float64
-	Known []bool
 
+	steps   int
 	covered map[*topNode]time.Duration
 	filled  map[*topNode]int
 	spent   map[*topUse]time.Duration
@@ -20,7 +18,7 @@ type Course struct {
 // NewCourse makes a Course of that many steps.
 func NewCourse(steps int) *Course {
 	return &Course{
-		Loads: map[string][]float64{}, Known: make([]bool, steps),
+		Loads: map[string][]float64{}, steps: steps,
 		covered: map[*topNode]time.Duration{}, filled: map[*topNode]int{}, spent: map[*topUse]time.Duration{},
 	}
 }
@@ -36,32 +34,15 @@ func (c *Course) EndStep(t *Top, step int) {
 		for _, u := range n.uses {
 			m, text := u.measure(slot, false), u.digest.text
 			if c.Loads[text] == nil {
-				c.Loads[text] = make([]float64, len(c.Known))
+				c.Loads[text] = make([]float64, c.steps)
 			}
 			for i := c.filled[n]; i <= step; i++ {
 				c.Loads[text][i] += (m.elapsed() - c.spent[u]).Seconds() / span.Seconds()
 			}
 			c.spent[u] = m.elapsed()
 		}
-		for i := c.filled[n]; i <= step; i++ {
-			c.Known[i] = true
-		}
 		c.covered[n], c.filled[n] = n.covered(slot), step+1
 	}
-}
-
-// Points returns the sum of some statements' loads.
-func (c *Course) Points(texts []string) []model.Real {
-	points := make([]model.Real, len(c.Known))
-	for i := range points {
-		points[i].Known = c.Known[i]
-		for _, text := range texts {
-			if loads := c.Loads[text]; loads != nil {
-				points[i].V += loads[i]
-			}
-		}
-	}
-	return points
 }
 
 // Covered returns the longest time for which any node has data.
@@ -80,4 +61,19 @@ func (t *Top) MayMiss() bool {
 		}
 	}
 	return false
+}
+
+// NextPeriod forgets the figures of a period. What the servers have counted so far stays the baseline of the next.
+func (t *Top) NextPeriod() {
+	for _, n := range t.nodes {
+		n.cover, n.watched = topRing{}, 0
+		for _, u := range n.uses {
+			u.ring = topRing{}
+		}
+		for _, r := range n.running {
+			if r.truncated != nil {
+				r.truncated.ring = topRing{}
+			}
+		}
+	}
 }

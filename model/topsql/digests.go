@@ -41,7 +41,7 @@ func (t *Top) addDigests(n *topNode, read *model.Digests) {
 		u.since.add(&then, -1)
 		n.count[key] = model.Digest{
 			Calls: row.Calls, Total: row.Total, Examined: row.Examined, Sent: row.Sent,
-			Affected: row.Affected,
+			Affected: row.Affected, Failed: row.Failed,
 		}
 		if fresh && ok {
 			u.ended(slot, delta)
@@ -117,7 +117,7 @@ func (u *topUse) learnRow(row *model.Digest) {
 func measureOf(d *model.Digest) Measure {
 	return Measure{
 		Total: d.Total, Ended: d.Total, Finished: d.Calls, Calls: d.Calls, Examined: d.Examined,
-		Sent: d.Sent, Affected: d.Affected,
+		Sent: d.Sent, Affected: d.Affected, Failed: d.Failed,
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -129,6 +130,9 @@ func (t *Top) attribute(n *topNode, p *model.Call, g *scan, before runningStatem
 	d := now.use.digest
 	d.seen, d.full = t.now, d.full || !cut || !sqltext.IsCut(d.text)
 	d.keepExample(n, p.Query, p.DB, p.Whole)
+	if len(d.accounts) < maxAccounts {
+		d.accounts = lists.AppendNew(d.accounts, p.User)
+	}
 	return now
 }
 
@@ -219,8 +223,8 @@ func (d *topDigest) keepExample(n *topNode, query, schema string, whole bool) {
 	d.addSchema(schema)
 }
 
-// maxSchemas limits the schemas listed per digest.
-const maxSchemas = 4
+// These many schemas and accounts are listed per digest.
+const maxSchemas, maxAccounts = 4, 4
 
 func (d *topDigest) addSchema(schema string) {
 	if schema != "" && len(d.schemas) < maxSchemas && !slices.Contains(d.schemas, schema) {

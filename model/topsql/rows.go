@@ -59,6 +59,7 @@ type Numbers struct {
 	Margin    model.Real    // of Share: two standard errors of the sampling, 0 when counted
 	Calls     model.Real
 	Rate      model.Real // calls per second
+	Failed    float64    // calls per second that end with an error; samples show none
 	AtLeast   bool       // Calls and Rate are lower bounds
 	Mean      model.Real // seconds
 	AtMost    bool       // Mean is an upper bound
@@ -84,11 +85,12 @@ type Row struct {
 	Kind      Kind
 	Text      string // normal form
 	Schemas   []string
-	Example   string // a statement with its literals, as seen; may be empty
-	ExampleOf string // the node it ran on
-	ExampleDB string // its default database
-	Whole     bool   // Example is not truncated
-	Template  string // the statement with placeholders, as a server would accept it; may be empty
+	Accounts  []string // that samples saw run it; a short statement may have none
+	Example   string   // a statement with its literals, as seen; may be empty
+	ExampleOf string   // the node it ran on
+	ExampleDB string   // its default database
+	Whole     bool     // Example is not truncated
+	Template  string   // the statement with placeholders, as a server would accept it; may be empty
 	All       Numbers
 	Nodes     []Numbers // of the nodes where it ran, the busiest first
 	Unranked  bool      // it was seen in too few samples: its share and its place are chance
@@ -231,7 +233,7 @@ func load(m *Measure, covered, span time.Duration, since bool) float64 {
 
 func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measure, all float64) (Row, bool) {
 	r := Row{Kind: d.kind, Text: d.text, Schemas: d.schemas, Example: d.example, ExampleOf: d.sampled, ExampleDB: d.database}
-	r.Whole, r.Template = d.whole, d.template
+	r.Whole, r.Template, r.Accounts = d.whole, d.template, d.accounts
 	for _, u := range d.uses {
 		sum, here := sums[u.node]
 		m := u.measure(slot, since)
@@ -275,6 +277,9 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	out := Numbers{
 		Node: n.id, Source: n.source, Load: load(m, covered, covered, false), Total: m.Total, Waited: m.Waited, Max: m.Max, sampled: m.Samples,
 		Calls: model.R(float64(m.Calls)), Rate: model.R(float64(m.Calls) / covered.Seconds()), Outlier: u.outlier && !since,
+	}
+	if m.Failed > 0 {
+		out.Failed = float64(m.Failed) / covered.Seconds()
 	}
 	if sum.elapsed() > 0 {
 		out.Share = model.R(m.elapsed().Seconds() / sum.elapsed().Seconds())
@@ -345,6 +350,7 @@ func combine(nodes []Numbers, all float64) Numbers {
 	for i := range nodes {
 		n := &nodes[i]
 		out.Load += n.Load
+		out.Failed += n.Failed
 		out.Total += n.Total
 		out.Waited += n.Waited
 		plus(&out.Calls, n.Calls)

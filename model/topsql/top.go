@@ -131,6 +131,7 @@ type topDigest struct {
 	kind     Kind
 	text     string
 	schemas  []string
+	accounts []string // that samples saw run it
 	example  string
 	database string // the default database of the example
 	whole    bool   // the example is not cut
@@ -176,6 +177,7 @@ type Measure struct {
 	Ended    time.Duration // time of the finished calls; an upper bound if sampled
 	Waited   time.Duration // for locks and the group, where that was seen; no part of Total
 	Calls    int64
+	Failed   int64 // of the calls
 	Examined int64
 	Sent     int64
 	Affected int64
@@ -195,6 +197,7 @@ func (m *Measure) add(o *Measure, sign int64) {
 	m.Finished += sign * o.Finished
 	m.Waited += time.Duration(sign) * o.Waited
 	m.Calls += sign * o.Calls
+	m.Failed += sign * o.Failed
 	m.missed += sign * o.missed
 	m.Examined += sign * o.Examined
 	m.Sent += sign * o.Sent

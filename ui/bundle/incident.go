@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/judge"
 )
 
 // incidentGap is the longest calm within one incident.
@@ -58,12 +59,6 @@ type deed struct {
 	aboutSides bool
 }
 
-// stopsWrites has the rules that find that no write succeeds.
-var stopsWrites = []string{
-	"nobody-serves", "nobody-answers", "no-primary", "no-node-open", "no-writes", "flow-control-standstill",
-	"flow-control-unseen",
-}
-
 // watch follows the findings that hurt clients, or call for a recovery, through the snapshots.
 func (b *bundle) watch(s *model.Snapshot) {
 	before := b.watched
@@ -94,7 +89,7 @@ func (b *bundle) troubleOf(f *model.Finding, s *model.Snapshot) trouble {
 		t.earliest = since
 	}
 	switch {
-	case slices.Contains(stopsWrites, f.Rule):
+	case judge.StopsWrites(f.Rule):
 		t.fault = timeline.FaultOutage
 	case f.Rule == "split-brain":
 		t.fault = timeline.FaultSplit

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"iter"
 	"os"
 	"path/filepath"
@@ -22,12 +21,11 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/collector/preflight/gather"
-	"github.com/galeratop/galeratop/collector/prometheus"
 	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/ui"
 	"github.com/galeratop/galeratop/ui/bundle"
 	"github.com/galeratop/galeratop/ui/console"
@@ -47,7 +45,7 @@ type consoleSetup struct {
 	hosts                                               inventory.Hosts
 	runner                                              func(*actions.Audit) *actions.Runner
 	past, pastMetrics                                   func(context.Context) iter.Seq[*model.Snapshot]
-	history                                             *prometheus.Server     // may be nil
+	history                                             longterm.Source        // may be nil
 	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
 	fleet                                               []string
@@ -76,7 +74,7 @@ func runConsole(ctx context.Context, std *streams, feed console.Feed, s consoleS
 		Section: s.section,
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
-		Input: std.in, Output: std.out, PastMetrics: s.pastMetrics,
+		Input: std.in, Output: std.out, PastMetrics: s.pastMetrics, History: s.history,
 	}
 	opt.ASCII = opt.ASCII || (std.out == os.Stdout && tty.OnlyASCII(ctx))
 	if v := s.visit; v != nil {
@@ -85,15 +83,6 @@ func runConsole(ctx context.Context, std *streams, feed console.Feed, s consoleS
 	}
 	if s.driver != nil {
 		opt.Counters = &db.CounterReader{Driver: s.driver}
-	}
-	if s.history != nil {
-		opt.History = func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {
-			day, err := s.history.Read(ctx, nodes, until)
-			if err != nil {
-				return nil, fmt.Errorf("no earlier graphs from %v: %w", s.history, err)
-			}
-			return day, nil
-		}
 	}
 	opt.Notice = cmp.Or(s.enableActions(&opt), s.notice)
 	s.persistLayouts(&opt)

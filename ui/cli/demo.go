@@ -156,7 +156,7 @@ func collectDemo(
 		return nil, nil, nil, err
 	}
 	setup = new(s.consoleSetup(sim.ExplainDriver, func(*model.Snapshot) *verify.Store { return new(verify.Store) }))
-	setup.demo = scenario
+	setup.demo, setup.history = scenario, sim.Past()
 	setup.pastMetrics = func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) }
 	return s.Collector, setup, s.stop, nil
 }

@@ -117,7 +117,7 @@ func reportAll(
 	}
 	page := &report.Fleet{At: time.Now(), Clusters: make([]report.Ranked, len(all.names))}
 	errs := all.each(ctx, reportsAtOnce, func(i int, own *App, t *config.Target) (err error) {
-		page.Clusters[i].Report, err = gatherReport(ctx, own.std, own.sessions, t, o, schemas)
+		page.Clusters[i].Report, _, err = gatherReport(ctx, own.std, own.sessions, t, o, schemas)
 		return cmp.Or(err, ctx.Err())
 	})
 	status := map[string]fleet.Status{}

@@ -9,6 +9,9 @@ import (
 	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/changes"
+	"github.com/galeratop/galeratop/model/longterm"
+	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
@@ -44,32 +47,80 @@ func recordedSnapshots(t *config.Target, from, now time.Time) (past func(context
 	}, ""
 }
 
-// addIncidents adds the incidents recorded since the earlier report, and a gap for whatever the recording does not
-// cover.
-func addIncidents(ctx context.Context, t *config.Target, r *report.Report) {
+// historyOf returns the configured sources of a cluster's past, or nil if there is none.
+func historyOf(t *config.Target) longterm.Source {
+	var all longterm.Sources
+	if t.Recording != "" {
+		all = append(all, record.History(t.Recording))
+	}
+	if t.History != nil {
+		all = append(all, t.History)
+	}
+	if all == nil {
+		return nil
+	}
+	return all
+}
+
+// recordedDays returns what Headroom needs of the history. Without a summary, that is as much of the recording as a
+// console loads: a day would take minutes to read.
+func recordedDays(
+	ctx context.Context, std *streams, t *config.Target, until time.Time,
+) (minutes, days []longterm.Interval) {
+	if t.Recording == "" {
+		return nil, nil
+	}
+	history := record.History(t.Recording)
+	q := longterm.Query{From: until.Add(-backfillSpan), To: until, Step: time.Minute}
+	var daysErr error
+	if history.HasSummary() {
+		q.From = until.Add(-longterm.Day)
+		first := until.Add(-longterm.Kept - longterm.Day).Truncate(longterm.Day)
+		days, daysErr = history.Read(ctx, longterm.Query{From: first, To: until, Step: longterm.Day})
+	}
+	minutes, err := history.Read(ctx, q)
+	if err = cmp.Or(err, daysErr); err != nil && ctx.Err() == nil {
+		std.warn(model.Printable("the recording cannot be read: "+err.Error(), 300))
+	}
+	return minutes, days
+}
+
+// addPeriod adds what the history has since a time, and a gap for whatever it lacks.
+func addPeriod(ctx context.Context, t *config.Target, r *report.Report, now *model.Snapshot, since time.Time) {
 	missing := func(why string) {
-		r.Checked.Gaps = append(r.Checked.Gaps, report.Gap{What: "incidents since the earlier report", Why: model.Printable(why, 300), Checks: []string{"incidents"}})
+		gap := report.Gap{What: "the time since " + since.Local().Format(time.DateTime), Checks: []string{"incidents"}}
+		gap.Why = model.Printable(why, 300)
+		r.Checked.Gaps = append(r.Checked.Gaps, gap)
 	}
 	if t.Recording == "" {
-		missing("no recording is configured")
+		missing(longterm.HowToGet)
 		return
 	}
-	file, err := record.Open(t.Recording)
-	if err != nil {
-		missing(err.Error())
+	var source longterm.Source = record.History(t.Recording)
+	var damage error
+	if !record.History(t.Recording).HasSummary() { // Each question would read the snapshots again.
+		var all longterm.List
+		all, damage = source.Read(ctx, longterm.Query{From: since.Add(-longterm.Week), To: r.At, Step: time.Minute})
+		source = all
+	}
+	period, err := report.PeriodOf(ctx, source, changes.Span{From: since, To: r.At})
+	switch err = cmp.Or(damage, err); {
+	case err != nil:
+		missing("not all of the history was read: " + err.Error())
+	case period == nil:
+		missing("nothing of it was recorded")
+	case period.From.Sub(since) > maxRecordingLag || r.At.Sub(period.To) > maxRecordingLag:
+		missing("the history covers only " + period.From.Local().Format(time.DateTime) + " to " +
+			period.To.Local().Format(time.DateTime))
+	}
+	if period == nil {
 		return
 	}
-	defer file.Close()
-	if from, to := file.Span(); from.After(r.Since.At) || r.At.Sub(to) > maxRecordingLag {
-		missing("the recording covers only " + from.Local().Format(time.DateTime) + " to " + to.Local().Format(time.DateTime))
+	names := privacy.NewRedactor()
+	names.Learn(now)
+	period.Rename(names.Original) // The packaged recorder stores pseudonyms.
+	if t.Privacy {
+		period.Redact(names)
 	}
-	shown, damage := redactorFor(t), file.Damage
-	for s := range file.WithEvents(ctx, r.Since.At, false, func(err error) { damage = err }) {
-		for _, e := range shown(s).Events {
-			r.Since.AddIncident(e)
-		}
-	}
-	if err := cmp.Or(ctx.Err(), damage); err != nil {
-		missing("not all of the recording was read: " + err.Error())
-	}
+	r.AddPeriod(period)
 }

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/record"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
@@ -16,6 +19,7 @@ import (
 
 const recordHelp = `record watches a cluster until it is interrupted. With -o it writes a recording, which galeratop replay plays in the console.
 After a crash, or on a full disk, at most the last minute is missing, and the same command continues the file.
+Beside it, in FILE.summary, it keeps 90 days for H, Z, Headroom, top and report, in at most 300 MB.
 
 A recording consists of zstd frames with one JSON snapshot per line: zstdcat FILE | jq reads it. Without -o the lines are
 printed as they come.`
@@ -85,13 +89,19 @@ func runRecord(
 		defer func() { failed = cmp.Or(failed, file.Close()) }()
 		keep = file.add
 	}
-	col := sessions.watchingSession(std, t).Collector
+	col, demand := sessions.watchingSession(std, t).Collector, model.Subject(0)
+	shown, summarize := redactorFor(t), func(s *model.Snapshot) *model.Snapshot { return s }
 	if o.output != "" {
 		col.VaryTicks()
+		var end func()
+		summarize, end = keepSummary(ctx, std, t, &o)
+		defer end()
+		demand = model.SubjectHistory
 	}
 	if o.full {
-		col.Demand(model.SubjectDigests | model.SubjectSettings)
+		demand |= model.SubjectDigests | model.SubjectSettings
 	}
+	col.Demand(demand)
 	_, stop, err := Start(ctx, col, t, true)
 	if err != nil {
 		return err
@@ -101,7 +111,6 @@ func runRecord(
 	if o.period > 0 {
 		end = time.After(o.period)
 	}
-	shown := redactorFor(t)
 	for {
 		select {
 		case <-ctx.Done():
@@ -112,11 +121,54 @@ func runRecord(
 			if s == nil {
 				return nil
 			}
-			if err := keep(shown(s)); err != nil {
+			if err := keep(shown(summarize(s))); err != nil {
 				return err
 			}
 		}
 	}
+}
+
+// keepSummary returns a function that adds a snapshot to the summary, and returns what the recording gets of it.
+func keepSummary(
+	ctx context.Context, std *streams, t *config.Target, o *recordOptions,
+) (add func(*model.Snapshot) *model.Snapshot, end func()) {
+	warn := func(err error) { std.warn(model.Printable(err.Error(), 500)) }
+	lean := withoutLongLists
+	if o.full {
+		lean = func(s *model.Snapshot) *model.Snapshot { return s }
+	}
+	keeper, err := record.Keep(ctx, o.output, t.Privacy, warn)
+	if err != nil {
+		warn(fmt.Errorf("no summary is kept: %w", err))
+		return lean, func() {}
+	}
+	sizes := tableSizes{driver: t.Driver, warn: warn}
+	return func(s *model.Snapshot) *model.Snapshot {
+		keeper.Add(s)
+		if read := sizes.poll(ctx, s); read != nil {
+			keeper.SetTables(read)
+		}
+		return lean(s)
+	}, keeper.Close
+}
+
+// withoutLongLists leaves out the digests, which only the summary needs. It likewise keeps all settings only where
+// the origin of one matters to a finding.
+func withoutLongLists(s *model.Snapshot) *model.Snapshot {
+	out := *s
+	out.Nodes = slices.Clone(s.Nodes)
+	for i, n := range s.Nodes {
+		if n.Sample == nil {
+			continue
+		}
+		node, sample := *n, *n.Sample
+		sample.Slow.Digests = nil
+		if !db.Settings.Cadence.When(n.Sample) {
+			sample.Slow.Settings = nil
+		}
+		node.Sample, out.Nodes[i] = &sample, &node
+	}
+	return &out
 }
 
 // recording is a file that is rotated by size or age.

@@ -63,7 +63,8 @@ func runReplay(ctx context.Context, std *streams, res *resolver, f config.Flags,
 	if err := std.needTerminal(); err != nil {
 		return err
 	}
-	r, err := record.Open(recordingFile(res.env, f, f.Args[0]))
+	path := recordingFile(res.env, f, f.Args[0])
+	r, err := record.Open(path)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func runReplay(ctx context.Context, std *streams, res *resolver, f config.Flags,
 	safe.Go(func() { p.Run(ctx) })
 	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(backfillSpan) }
 	return runConsole(ctx, std, p, consoleSetup{
-		state:    openState(res.env),
+		state: openState(res.env), history: record.History(path),
 		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
 	})
 }

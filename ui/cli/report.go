@@ -23,10 +23,12 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/collector/report/gather"
+	"github.com/galeratop/galeratop/collector/timeline"
 	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/model/headroom"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/ui/config"
@@ -40,7 +42,9 @@ It exits with 0 if all is well, 1 for warnings, 2 if something is critical, and 
 One schema is read at a time, on the least busy node, and compared with the others. Ctrl-C ends it: the report then has
 what was read, and lists what was not.
 
-Save a report as JSON and pass it to a later one with --since, to see what is new, worse, gone and growing.`
+--since 7d adds a period from the summary that galeratop record keeps: for how much of it writes were served, its
+incidents and changes, the tables that grew, and the statements that became dearer.
+Or save a report as JSON and pass it to a later one with --since, to also see what is new, worse and gone.`
 
 type reportOptions struct {
 	format, output, since string
@@ -59,7 +63,7 @@ func newReportCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 		Use:     "report [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Write a health report on schemas and servers",
 		Long:    reportHelp,
-		Example: "galeratop report -o health.html shop-prod\ngaleratop report --since last-month.json -o health.html shop-prod",
+		Example: "galeratop report -o health.html shop-prod\ngaleratop report --since 7d -o health.html shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = res.clusterCommand(&f, func(ctx context.Context) error {
@@ -88,7 +92,7 @@ func newReportCommand(std *streams, res *resolver, sessions sessionBuilder) *cob
 	formatFlag(c, &o.format, "", "html", "md", "json")
 	c.Flag("format").Usage += " (default: by the name of the file, else md)"
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")
-	c.Flags().StringVar(&o.since, "since", "", "compare with this earlier report, in JSON")
+	c.Flags().StringVar(&o.since, "since", "", "tell of the time since: 7d, a date, or an earlier report in JSON")
 	c.Flags().BoolVar(&o.all, "all", false, "rank all clusters of config.toml, or those named, on one page")
 	c.Flags().BoolVar(&o.resume, "resume", false, "skip the schemas that a cancelled report has already read")
 	c.Flags().StringSliceVar(&schemas, "schema", nil, "only these schemas; * and ? stand for any characters")
@@ -108,7 +112,7 @@ func runReport(
 	if _, err := path.Match(strings.Join(schemas, ""), ""); err != nil {
 		return nil, usage("--schema %s: %v", strings.Join(schemas, ","), err)
 	}
-	earlier, err := readReport(o.since)
+	earlier, since, err := readSince(o.since)
 	if err != nil {
 		return nil, err
 	}
@@ -119,13 +123,15 @@ func runReport(
 	if err != nil {
 		return nil, err
 	}
-	r, err := gatherReport(ctx, std, sessions, t, o, schemas)
+	r, s, err := gatherReport(ctx, std, sessions, t, o, schemas)
 	if err != nil {
 		return nil, err
 	}
 	if earlier != nil {
 		r.Compare(earlier)
-		addIncidents(ctx, t, r)
+	}
+	if o.since != "" {
+		addPeriod(ctx, t, r, s, since)
 	}
 	return r, writeReport(std, r, write, o.output)
 }
@@ -133,7 +139,7 @@ func runReport(
 // gatherReport keeps polling the cluster while it reads the schemas: some findings take time to confirm.
 func gatherReport(
 	ctx context.Context, std *streams, sessions sessionBuilder, t *config.Target, o reportOptions, schemas []string,
-) (*report.Report, error) {
+) (*report.Report, *model.Snapshot, error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := HostsOf(t)
 	col := sessions.session(t, hosts, readsAll).Collector
@@ -141,14 +147,14 @@ func gatherReport(
 	col.Observe(day.Add)
 	s, stop, err := Start(ctx, col, t, true)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer stop()
 	s = col.Settle(ctx, s)
 	began, name := time.Now(), cmp.Or(s.Cluster, strings.Join(t.Seeds, ","))
 	part := gather.Unfinished{Of: fmt.Sprint(name, t.Seeds, t.Privacy), Began: began, Done: map[string]*report.Checked{}}
 	if o.resume && !part.Resume() {
-		return nil, usage("--resume: no report of %s with these options was cancelled here in the last day", name)
+		return nil, nil, usage("--resume: no report of %s with these options was cancelled here in the last day", name)
 	}
 	progress := std.progress()
 	found, err := survey(ctx, t.Driver, &hosts, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
@@ -156,7 +162,7 @@ func gatherReport(
 	})
 	progress.clear()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if o.resume {
 		found.Gaps = append(found.Gaps, report.Gap{What: "changes since " + part.Began.Format(time.DateTime) + " to the schemas that were read then", Why: "the report was resumed"})
@@ -175,27 +181,12 @@ func gatherReport(
 	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, sessions.state().acks().Of(s))))
 	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
 	stop() // until then, the collector writes to day
-	day.Merge(recordedMinutes(ctx, std, t, began))
-	r.Headroom = headroom.Measure(s, day)
+	minutes, days := recordedDays(ctx, std, t, s.At)
+	day.Merge(longterm.Minutes(minutes, s.Nodes))
+	r.Headroom = headroom.Measure(s, day, days)
 	r.Limit(t.Limits)
 	warnOfUnmatched(std, t, r.Checked.Findings, func(id string) bool { return slices.Contains(report.CheckIDs(), id) })
-	return r, nil
-}
-
-// recordedMinutes returns as much of the configured recording as a console loads. A day would take minutes to read.
-func recordedMinutes(ctx context.Context, std *streams, t *config.Target, until time.Time) *metrics.Day {
-	day := metrics.NewDay()
-	past, notice := recordedSnapshots(t, until.Add(-backfillSpan), until)
-	if notice != "" {
-		std.warn(notice)
-	}
-	if past == nil {
-		return day
-	}
-	for s := range past(ctx) {
-		day.Add(s)
-	}
-	return day
+	return r, s, nil
 }
 
 // ranked returns what was found in the order of the report, for the Health pane.
@@ -211,19 +202,26 @@ func ranked(found *report.Checked, summary string) *console.Health {
 	return out
 }
 
-func readReport(name string) (*report.Report, error) {
-	if name == "" {
-		return nil, nil //nolint:nilnil // there is none to compare with
+// readSince reads the value of --since: an earlier report, or else a time.
+func readSince(value string) (earlier *report.Report, since time.Time, err error) {
+	if value == "" {
+		return nil, since, nil
 	}
-	text, err := bounded.ReadJSON(name)
+	_, missing := os.Stat(value)
+	if bound, err := timeline.ParseBound(value); err == nil && missing != nil {
+		if since = bound.In(time.Local, time.Now()); !since.Before(time.Now().Add(-time.Second)) {
+			return nil, since, usage("--since %s: that is not in the past", value)
+		}
+		return nil, since, nil
+	}
+	text, err := bounded.ReadJSON(value)
 	if err != nil {
-		return nil, usage("--since takes the file of an earlier report, made with --format json: %v", err)
+		return nil, since, usage("--since takes a time such as 7d, or an earlier report made with --format json: %v", err)
 	}
-	r, err := report.Read(bytes.NewReader(text))
-	if err != nil {
-		return nil, usage("--since %s: %v", name, err)
+	if earlier, err = report.Read(bytes.NewReader(text)); err != nil {
+		return nil, since, usage("--since %s: %v", value, err)
 	}
-	return r, nil
+	return earlier, earlier.At, nil
 }
 
 // nodesToSurvey returns the Synced members, least busy first.
@@ -340,6 +338,9 @@ func writeReport(std *streams, r *report.Report, write func(*report.Report, io.W
 	text.WriteString(name + ": " + r.Summary() + "\n")
 	for i, t := range r.First() {
 		fmt.Fprintf(&text, "  %d. %s: %s\n", i+1, t.Level, t.Heading())
+	}
+	if r.Period != nil {
+		text.WriteString(r.Period.Summary() + "\n")
 	}
 	if r.Headroom != nil {
 		text.WriteString(r.Headroom.Summary() + "\n")

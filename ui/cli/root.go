@@ -77,6 +77,6 @@ func liveSetup(s *session) consoleSetup {
 	checkpoints := func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }
 	setup := s.consoleSetup(t.ExplainDriver(), checkpoints)
 	setup.past, setup.notice = recordedSnapshots(t, now.Add(-backfillSpan), now)
-	setup.commands, setup.history = customCommands(t), t.History
+	setup.commands, setup.history = customCommands(t), historyOf(t)
 	return setup
 }

@@ -21,8 +21,9 @@ import (
 const topHelp = `top ranks statements by their total time, as the Top queries pane does.
 
 It watches a cluster for 30 seconds, or reads a recording, or slow query logs: files, folders or standard input (-),
-compressed or not. With --slow-log, --since, --until or --compare, it reads a cluster's slow logs: files through host
-access, or the table mysql.slow_log. It never switches a log on.`
+compressed or not. With --since, --until or --compare, it reads the summary that galeratop record keeps of a cluster.
+Without one, or with --slow-log, it reads the slow logs: files through host access, or the table mysql.slow_log. It
+never switches a log on.`
 
 type topOptions struct {
 	since, until, compare timeFlag
@@ -38,7 +39,7 @@ func newTopCommand(std *streams, res *resolver, sessions sessionBuilder) *cobra.
 	o := topOptions{zone: zoneFlag{time.Local}}
 	c := &cobra.Command{
 		Use:   "top [flags] [HOST... | CLUSTER | FILE...]",
-		Short: "Rank statements by time: now, or from slow logs",
+		Short: "Rank statements by time: now, or in the past",
 		Long:  topHelp,
 		Example: "galeratop top --for 30s shop-prod\n" +
 			"galeratop top --since 02:50 --until 03:10 --ssh db1\n" +
@@ -97,6 +98,11 @@ func rank(
 	if err != nil {
 		return nil, err
 	}
+	if past && !o.slowLog {
+		if r, err := rankHistory(ctx, t.Recording, o, time.Now()); r != nil || err != nil {
+			return r, err
+		}
+	}
 	if past {
 		return rankLogsOnHosts(ctx, std, sessions, f, t, o)
 	}
@@ -154,6 +160,13 @@ func rankRecording(ctx context.Context, path string, r *record.Reader, o *topOpt
 	period, turn, err := o.times(endOf(r, &o.since, &o.until, &o.compare))
 	if err != nil {
 		return nil, err
+	}
+	if asked := cmp.Or(period.From, turn); !asked.IsZero() {
+		// The snapshots have examples, and are right to the second. The summary reaches further, and has the counters.
+		summed, err := rankHistory(ctx, path, o, endOf(r, &o.since, &o.until, &o.compare))
+		if err != nil || (summed != nil && (summed.Counted() || summed.ReachesBefore(first.Add(-time.Minute)))) {
+			return summed, err
+		}
 	}
 	before, after := top.NewSnapshots(true), top.NewSnapshots(true)
 	after.Since(turn)

@@ -121,6 +121,9 @@ func rankLogsOnHosts(
 		l.problems = append(l.problems, "The slow log is off on "+humanize.And(off)+". With the same connection flags, `"+
 			writesCommand(f, hosts.Known(), l.period)+"` shows what was written.",
 			"To switch the log on: SET GLOBAL slow_query_log = ON, long_query_time = 1")
+		if !o.slowLog {
+			l.problems = append(l.problems, "galeratop record keeps the statements of 90 days, and needs no slow log.")
+		}
 	} else if l.problems == nil && !l.covered.From.IsZero() {
 		l.covered.Include(now, now) // it would have logged until now
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -19,10 +20,12 @@ import (
 type Env struct {
 	draw.Kit
 	Memory
-	Snap    *model.Snapshot   // never nil
-	Span    time.Duration     // graph time range; 0: the last minutes
-	Audited []actions.PastRun // actions run from this machine
-	Checked []model.Event     // the results of health checks
+	Snap *model.Snapshot // never nil
+	Span time.Duration   // graph time range; 0: the last minutes
+	// Hours and Days are the history of 30 and 90 days. Each is read once a screen needs it.
+	Hours, Days []longterm.Interval
+	Audited     []actions.PastRun // actions run from this machine
+	Checked     []model.Event     // the results of health checks
 	// Earlier is what the error logs tell of the time before the console started. Recorded is what it has loaded of that time.
 	Earlier  []model.Event
 	Recorded []Period
@@ -87,15 +90,32 @@ func (e *Env) History(node string, m metrics.Metric, n int) []model.Real {
 	return points[max(0, len(points)-n):]
 }
 
-// LongHistory returns at most columns points of a node's metric over Span, and the time each covers.
-func (e *Env) LongHistory(node string, m metrics.Metric, columns int) ([]model.Real, time.Duration) {
-	each := max(1, int((e.Span/time.Minute+time.Duration(columns)-1)/time.Duration(max(1, columns))))
-	points := make([]model.Real, min(columns, int(e.Span/time.Minute)/each))
-	return e.Day.Columns(node, m, e.Snap.At, each, points), time.Duration(each) * time.Minute
+// LongHistory returns at most columns points of a node's metric over Span.
+func (e *Env) LongHistory(n *model.Node, m metrics.Metric, columns int) []model.Real {
+	past, unit := e.Hours, time.Hour
+	switch {
+	case e.Span <= longterm.Day:
+		unit = time.Minute
+	case e.Span == longterm.Kept:
+		past, unit = e.Days, longterm.Day
+	}
+	units := int(e.Span / unit)
+	each := max(1, (units+columns-1)/max(1, columns))
+	points := make([]model.Real, min(columns, units/each))
+	if unit == time.Minute {
+		return e.Day.Columns(n.ID, m, e.Snap.At, each, points)
+	}
+	longterm.Columns(past, n.Name, m, e.Snap.At, time.Duration(each)*unit, points)
+	return points
 }
 
-// SpanLabel formats Span in hours.
-func (e *Env) SpanLabel() string { return strconv.Itoa(int(e.Span/time.Hour)) + "h" }
+// SpanLabel formats Span in hours or days.
+func (e *Env) SpanLabel() string {
+	if e.Span > longterm.Day {
+		return strconv.Itoa(int(e.Span/longterm.Day)) + "d"
+	}
+	return strconv.Itoa(int(e.Span/time.Hour)) + "h"
+}
 
 // Bars returns the latest columns of a graph over some nodes, at a fixed scale. Each is the mean of their sum over
 // ticks ticks, or the maximum if most is set. Graphs use Plot, which chooses the scale.

@@ -16,7 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
-	"github.com/galeratop/galeratop/model/metrics"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -55,8 +55,8 @@ type Options struct {
 	Past func(ctx context.Context) iter.Seq[*model.Snapshot]
 	// PastMetrics is like Past, but its snapshots hold only what graphs need, and cannot be rewound to. Optional.
 	PastMetrics func(ctx context.Context) iter.Seq[*model.Snapshot]
-	// History fetches the nodes' metrics for the 24 hours before until. Optional.
-	History func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error)
+	// History has the last 90 days. Optional.
+	History longterm.Source
 	// Bundle writes the snapshots to a post-mortem archive and returns a message for the user. Optional.
 	Bundle func(ctx context.Context, past iter.Seq[*model.Snapshot]) (string, error)
 	// Prefs holds the saved table preferences for this cluster. SavePrefs, if set, saves them.

@@ -37,3 +37,6 @@ type ColumnList interface {
 	Cells(all bool) [][]string
 	Extent() (rows, height int)
 }
+
+// LooksBack is a pane that needs the days of the history, whatever the graphs show.
+type LooksBack interface{ LookBack() }

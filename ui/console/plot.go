@@ -109,7 +109,7 @@ func (e *Env) plotLong(out []model.Real, of []*model.Node, m metrics.Metric, mos
 		return
 	}
 	for _, n := range of {
-		points, _ := e.LongHistory(n.ID, m, len(out))
+		points := e.LongHistory(n, m, len(out))
 		for i := 0; i < len(out) && len(points) > 0; i++ {
 			combine(&out[i], points[i*len(points)/len(out)], most)
 		}

@@ -32,6 +32,7 @@ var (
 	_ console.Pane       = (*health)(nil)
 	_ console.Mover      = (*health)(nil)
 	_ console.Describer  = (*health)(nil)
+	_ console.LooksBack  = (*health)(nil)
 	_ dialogs.NodePicker = (*health)(nil)
 )
 
@@ -113,7 +114,7 @@ func (p *health) Refresh() {
 		p.registerAccounts(&all[i])
 	}
 	p.List.Set(all)
-	p.load = headroom.Measure(p.e.Snap, p.e.Day)
+	p.load = headroom.Measure(p.e.Snap, p.e.Day, p.e.Days)
 }
 
 // registerAccounts tells the redactor about accounts that a check found, which may never appear in a process list.

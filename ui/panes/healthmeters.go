@@ -14,21 +14,28 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
+func (*health) LookBack() {}
+
 // headroom draws what limits growth. Its parts appear whole or not at all, the most important first.
 func (p *health) headroom(width, height int) []string {
 	if p.load == nil || height < 1 {
 		return nil
 	}
 	e := p.e
-	summary, figures := e.FindingPage(width, false), e.FindingPage(width, false).Add(p.peaks(width)...)
+	summary, figures := e.FindingPage(width, false), e.FindingPage(width, false).Add(p.figures(p.load.Table(), width)...)
 	summary.Words(e.St.Text, p.load.Summary())
 	for _, note := range p.load.Notes() {
 		figures.Words(e.St.Dim, note)
 	}
+	growth := e.FindingPage(width, false)
+	for _, line := range p.load.Outlook() {
+		growth.Words(e.St.Text, line)
+	}
 	var lines []string
 	hint := ""
-	for _, part := range [][]string{summary.Lines(), figures.Lines()} {
-		if len(lines)+len(part) >= height {
+	weeks := p.figures(p.load.GrowthTable(), width)
+	for _, part := range [][]string{summary.Lines(), figures.Lines(), growth.Lines(), weeks} {
+		if len(part) > 0 && len(lines)+len(part) >= height {
 			hint = "Space shows all of it"
 			continue
 		}
@@ -53,10 +60,12 @@ func (m *headroomView) Body(s *console.Console, width, height int) []string {
 	return m.WindowWithMore(&s.Env, m.p.headroom(width, math.MaxInt), width, height)
 }
 
-// peaks draws the table of the busiest minutes. The columns that do not fit go on in another table below it.
-func (p *health) peaks(width int) (lines []string) {
+// figures draws a table. The columns that do not fit go on in another table below it.
+func (p *health) figures(rows [][]string, width int) (lines []string) {
 	const gap = 2
-	rows := p.load.Table()
+	if rows == nil {
+		return nil
+	}
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {

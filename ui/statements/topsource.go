@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -51,6 +52,10 @@ func (p *top) sources() []styledText {
 	for _, why := range sampled.Keys {
 		where := nodeList(sampled.Of[why], len(nodes))
 		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
+	}
+	if dialogs.OffersCounters(p.e) {
+		const text = "Calls, errors and short statements are not seen. Press a to have them counted."
+		out = append(out, styledText{text, p.e.St.Dim})
 	}
 	for _, n := range nothing {
 		out = append(out, styledText{"No data from " + n + ".", p.e.St.Warn})

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/topsql"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -44,6 +45,14 @@ func (p *topPane) Keys() []console.Action {
 	}
 	group := console.Do("group by statement, account, host, schema or table", show, "b").InFooter("by " + next.grouping())
 	return slices.Insert(p.topView.Keys(), 1, group)
+}
+
+// CountersKeys gives Top queries the key that leads to performance_schema.
+func CountersKeys(s *console.Console) []console.Action {
+	if _, isTop := s.Pane().(*topPane); !isTop {
+		return nil
+	}
+	return dialogs.CountersKeys(s)
 }
 
 // who lists accounts, client hosts, schemas or tables.

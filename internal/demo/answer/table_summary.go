@@ -36,6 +36,7 @@ func (all sums) rows() []any {
 func summaryTables() map[string]*table {
 	return map[string]*table{
 		"events_statements_summary_by_user_by_event_name by_account": workBy("by_account", accountsOf),
+		"events_statements_summary_by_user_by_event_name account":    workBy("account", accountsOf),
 		"events_statements_summary_by_host_by_event_name by_host":    workBy("by_host", hostsOf),
 		"table_io_waits_summary_by_table by_schema":                  workBy("by_schema", schemasOf),
 		"table_io_waits_summary_by_table by_table":                   workBy("by_table", namedTables),
@@ -98,6 +99,8 @@ func workBy(name string, groups func(*group.Template) []model.Who) *table {
 		of("of_table", func(r *sum) value { return textOrNull(r.Table) }),
 		of("seconds", func(r *sum) value { return fixedValue(r.seconds, 6) }),
 		of("calls", func(r *sum) value { return intValue(r.calls) }),
+		constant("failed", intValue(0)),
+		constant("schema_changes", intValue(0)),
 		of("rows_in", func(r *sum) value { return intValue(r.read) }),
 		of("rows_out", func(r *sum) value { return intValue(r.sent) }),
 		of("rows_altered", func(r *sum) value { return intValue(r.changed) }),

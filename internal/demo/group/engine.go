@@ -76,7 +76,7 @@ type Setup struct {
 
 // New returns a cluster that has been up for days, with all nodes Synced.
 func New(o Setup, birth time.Time, address func(*Node) string) *Engine {
-	fillTemplates()
+	FillTemplates()
 	e := &Engine{
 		Setup: o, Profile: ProfileOf(o.Flavour, o.Release), rng: newRNG(o.Seed), epoch: birth,
 		LoadFactor: 1, Pace: 1, serving: o.Nodes, address: address,

@@ -109,9 +109,9 @@ var Templates = []Template{
 
 const variantsEach = 40
 
-// fillTemplates generates the variants once, so that starting a statement does not allocate. A console that watches a
+// FillTemplates generates the variants once, so that starting a statement does not allocate. A console that watches a
 // real cluster never pays for them.
-var fillTemplates = sync.OnceFunc(func() {
+var FillTemplates = sync.OnceFunc(func() {
 	numbers := newRNG(2026)
 	for i := range Templates {
 		t := &Templates[i]
@@ -197,3 +197,6 @@ func ClientOf(user string) *Client {
 	}
 	return &clients[0]
 }
+
+// Rate returns the calls per second and node at normal load.
+func (t *Template) Rate() float64 { return t.rate }

@@ -2,41 +2,16 @@ package rule
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
 
-// Latency is wsrep_evs_repl_latency in seconds: how long messages of this node
-// take to reach the whole group. Nodes that write nothing have no samples.
-type Latency struct {
-	Min, Avg, Max, StdDev float64
-	Samples               float64
-}
-
-// ParseLatency reads "min/avg/max/stddev/samples"; ok is false for any other text.
-func ParseLatency(text string) (l Latency, ok bool) {
-	parts := strings.Split(text, "/")
-	fields := []*float64{&l.Min, &l.Avg, &l.Max, &l.StdDev, &l.Samples}
-	if len(parts) != len(fields) {
-		return Latency{}, false
-	}
-	for i, p := range parts {
-		r := model.ParseReal(p)
-		if !r.Known {
-			return Latency{}, false
-		}
-		*fields[i] = r.V
-	}
-	return l, true
-}
-
 // delivery tracks a node's recent replication latency. wsrep_evs_repl_latency is a running mean that resets every
 // minute, which hides the first seconds of a bad link.
 type delivery struct {
-	Last  Latency
+	Last  model.Latency
 	seen  bool
 	means []float64 // seconds, of the last intervals in which something was sent
 	at    time.Time // of the newest
@@ -49,13 +24,13 @@ const (
 )
 
 func (d *delivery) update(text string, now time.Time) {
-	l, ok := ParseLatency(text)
+	l, ok := model.ParseLatency(text)
 	if !ok {
 		return
 	}
 	before := d.Last
 	if !d.seen || l.Samples < before.Samples {
-		before = Latency{} // a new window; the first that is seen may be a minute old
+		before = model.Latency{} // a new window; the first that is seen may be a minute old
 	}
 	if sent := l.Samples - before.Samples; d.seen && sent > 0 {
 		d.means = append(d.means, max(0, l.Avg*l.Samples-before.Avg*before.Samples)/sent)

@@ -43,12 +43,12 @@ type SavedCurrent struct {
 
 // savedState lets the first sample of the next process show what has happened since the last one.
 type savedState struct {
-	Desynced time.Time    `json:"desynced,omitzero"`
-	Away     time.Time    `json:"away,omitzero"`
-	ConfID   model.Num    `json:"conf_id"`
-	Inside   bool         `json:"inside"`
-	Latency  *Latency     `json:"latency,omitempty"`
-	Member   *savedMember `json:"member,omitempty"` // nil if it was none
+	Desynced time.Time      `json:"desynced,omitzero"`
+	Away     time.Time      `json:"away,omitzero"`
+	ConfID   model.Num      `json:"conf_id"`
+	Inside   bool           `json:"inside"`
+	Latency  *model.Latency `json:"latency,omitempty"`
+	Member   *savedMember   `json:"member,omitempty"` // nil if it was none
 }
 
 type savedMember struct {

@@ -26,12 +26,12 @@ func (p *Past) updateTroubles(s *model.Snapshot) {
 	}
 	p.troubles = append(p.troubles, p.gap.update(s)...)
 	for _, n := range s.Nodes {
-		now, known := ParseLatency(n.Status().EVSReplLatency)
+		now, known := model.ParseLatency(n.Status().EVSReplLatency)
 		if !known || !n.Up() {
 			continue
 		}
 		past := &p.Node(n.ID).Delivery
-		t := model.Trouble{Node: n.ID, Kind: model.TroubleStall, At: s.At, Lasted: now.longestSince(past.Last)}
+		t := model.Trouble{Node: n.ID, Kind: model.TroubleStall, At: s.At, Lasted: longestSince(now, past.Last)}
 		least := stallTime
 		if !past.seen { // it was at any time in the server's current minute
 			t.At, t.Lasted = s.At.Add(-viewSettles), time.Duration(now.Max*float64(time.Second))
@@ -45,11 +45,11 @@ func (p *Past) updateTroubles(s *model.Snapshot) {
 
 // longestSince returns how long a message has taken at least, since an earlier reading. The maximum would hide all
 // stalls after the longest, so this uses the sum of squares.
-func (l Latency) longestSince(before Latency) time.Duration {
+func longestSince(l, before model.Latency) time.Duration {
 	if l.Samples < before.Samples || l.Max < before.Max {
-		before = Latency{}
+		before = model.Latency{}
 	}
-	squares := func(l Latency) float64 { return l.Samples * (l.StdDev*l.StdDev + l.Avg*l.Avg) }
+	squares := func(l model.Latency) float64 { return l.Samples * (l.StdDev*l.StdDev + l.Avg*l.Avg) }
 	seconds := 0.0
 	if l.Max > before.Max {
 		seconds = l.Max

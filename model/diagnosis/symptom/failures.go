@@ -63,6 +63,24 @@ var anyFailures = measures{
 	}},
 }
 
+// FailureRate returns the failures a second by the measure that shows most. The measures overlap, so none is added.
+func FailureRate(s *model.Sample) (most model.Real) {
+	note := func(bad int64, span time.Duration) {
+		most = model.R(max(most.V, math.Round(100*float64(bad)/span.Seconds())/100))
+	}
+	for _, m := range failures {
+		if c := s.Counts; m.counts != nil && c != nil && c.Span > 0 {
+			bad, _ := m.counts(s, c)
+			note(bad, c.Span)
+		}
+		if t := s.Slow.Tallies; m.tallies != nil && t != nil && t.Span > 0 {
+			bad, _ := m.tallies(t)
+			note(bad, t.Span)
+		}
+	}
+	return most
+}
+
 // lostTransactions compares with the commits. On a node that mostly reads, every twentieth statement stands in for one.
 func lostTransactions(what string, lost func(*model.Sample, *model.Counts) int64) *measure {
 	const statementsEach = 20

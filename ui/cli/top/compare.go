@@ -3,6 +3,7 @@ package top
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/model/changes"
 	"github.com/galeratop/galeratop/model/topsql"
 )
 
@@ -14,6 +15,7 @@ func (r *Ranking) Compare(before *Ranking) {
 		earlier[s.key] = s
 	}
 	var worse, better, same []*Statement
+	r.allCalls = r.calls()
 	for _, s := range r.Statements {
 		was := earlier[s.key]
 		delete(earlier, s.key)
@@ -50,13 +52,38 @@ func (r *Ranking) Compare(before *Ranking) {
 
 // usage returns the figures of a statement, which is nil if the ranking lacks it.
 func (r *Ranking) usage(s *Statement) topsql.Usage {
-	u := topsql.Usage{Length: r.watched, Whole: r.Seconds, Sampled: r.mayMiss}
+	u := topsql.Usage{Length: r.watched, Whole: r.Seconds, AllCalls: r.allCalls, Sampled: r.mayMiss}
 	if s == nil {
 		return u
 	}
 	u.Time, u.Calls, u.Sampled = s.Seconds, float64(s.Calls.V), s.sightings > 0
+	u.Failed = float64(s.Failed.V)
 	if u.Sampled {
 		u.Calls = s.sightings
 	}
 	return u
+}
+
+func (r *Ranking) calls() (sum float64) {
+	for _, s := range r.Statements {
+		if s.sightings == 0 {
+			sum += float64(s.Calls.V)
+		}
+	}
+	return sum
+}
+
+// NameAccounts says whose statements got worse.
+func (r *Ranking) NameAccounts(rows []changes.Row) {
+	accounts := map[string][]string{}
+	for i := range rows {
+		if rows[i].Kind == changes.Statement {
+			accounts[foldTables(rows[i].Name)] = rows[i].Accounts
+		}
+	}
+	for _, s := range r.Statements {
+		if s.Change.Worse() {
+			s.Accounts = accounts[s.key]
+		}
+	}
 }

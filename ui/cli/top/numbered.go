@@ -40,7 +40,7 @@ func (s *Statement) fold(o *Statement) {
 	s.sightings += o.sightings
 	s.Figures = Figures{
 		Seconds: s.Seconds + o.Seconds, Margin: math.Hypot(s.Margin, o.Margin), AtLeast: s.AtLeast || o.AtLeast,
-		Calls:    calls,
+		Calls: calls, Failed: sum(s.Failed, o.Failed),
 		Examined: sum(s.Examined, o.Examined), Sent: sum(s.Sent, o.Sent), Changed: sum(s.Changed, o.Changed),
 		Rate: model.Real{V: s.Rate.V + o.Rate.V, Known: s.Rate.Known && o.Rate.Known},
 		Mean: model.Real{

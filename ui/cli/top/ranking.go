@@ -25,6 +25,7 @@ type Ranking struct {
 	Notes      []string     `json:"notes,omitempty"`
 	limited    bool
 	mayMiss    bool    // a statement can have run without being listed
+	allCalls   float64 // of a comparison
 	watched    float64 // the seconds of the period that the figures cover
 }
 
@@ -46,6 +47,7 @@ type Statement struct {
 	ExampleAt time.Time          `json:"example_at,omitzero"`
 	Change    Change             `json:"change,omitempty"`
 	Before    *Figures           `json:"before,omitempty"`
+	Accounts  []string           `json:"accounts,omitempty"` // that a change comes from, as far as is known
 	key       string             // Text with N for the numbers of tables, even if it has only one
 	sightings float64            // the calls that samples caught; 0 if it is counted
 }
@@ -64,6 +66,7 @@ type Figures struct {
 	Examined model.Num  `json:"rows_examined"`
 	Sent     model.Num  `json:"rows_sent"`
 	Changed  model.Num  `json:"rows_changed"`
+	Failed   model.Num  `json:"errors,omitzero"` // calls that failed, where performance_schema counts them
 }
 
 // Change is how a statement differs from the period before.
@@ -145,6 +148,6 @@ func (r *Ranking) Limit(most uint) {
 // Redact removes values and account names.
 func (r *Ranking) Redact() {
 	for _, s := range r.Statements {
-		s.Text, s.Example = privacy.Form(s.Text), ""
+		s.Text, s.Example, s.Accounts = privacy.Form(s.Text), "", nil
 	}
 }

@@ -95,6 +95,9 @@ func figuresOf(n *topsql.Numbers) Figures {
 		return model.Num{V: int64(math.Round(rate.V / n.Rate.V * n.Calls.V)), Known: rate.Known}
 	}
 	f.Calls, f.Examined, f.Sent, f.Changed = total(n.Rate), total(n.Examined), total(n.Sent), total(n.Affected)
+	if n.Failed > 0 {
+		f.Failed = total(model.R(n.Failed))
+	}
 	if !n.AtMost && !n.AtLeast {
 		f.Mean = n.Mean
 	}

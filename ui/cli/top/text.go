@@ -116,6 +116,12 @@ var columns = []struct {
 	}},
 	{"total", func(s *Statement) string { return s.estimate(duration(model.R(s.Seconds))) }},
 	{"calls", func(s *Statement) string { return s.count(s.Calls) }},
+	{"errors", func(s *Statement) string {
+		if s.Failed.V == 0 {
+			return unknown
+		}
+		return s.count(s.Failed)
+	}},
 	{"mean", func(s *Statement) string { return duration(s.Mean) }},
 	{"p95", func(s *Statement) string { return duration(s.P95) }},
 	{"max", func(s *Statement) string { return duration(s.Max) }},
@@ -172,10 +178,14 @@ func duration(seconds model.Real) string {
 }
 
 func (s *Statement) label() string {
-	if s.Numbered {
-		return s.change() + "(sum of several tables; N is any number) " + sqltext.Brief(s.Text)
+	lead := s.change()
+	if len(s.Accounts) > 0 {
+		lead += "(by " + humanize.And(s.Accounts) + ") "
 	}
-	return s.change() + sqltext.Brief(s.Text)
+	if s.Numbered {
+		lead += "(sum of several tables; N is any number) "
+	}
+	return lead + sqltext.Brief(s.Text)
 }
 
 func (s *Statement) change() string {
@@ -189,6 +199,8 @@ func (s *Statement) change() string {
 		return "SLOWER (the mean was " + duration(s.Before.Mean) + "): "
 	case Busier:
 		return "BUSIER: "
+	case topsql.Failing:
+		return "FAILS: "
 	case Gone:
 		return "GONE (it took " + duration(model.R(s.Before.Seconds)) + " in all): "
 	case Faster:

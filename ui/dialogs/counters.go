@@ -1,0 +1,34 @@
+package dialogs
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+// LacksCounters reports whether a node that answers runs without performance_schema.
+func LacksCounters(s *model.Snapshot) bool {
+	isOff := func(n *model.Node) bool { return n.Up() && n.Sample.Server.PerfSchema == model.Off }
+	return slices.ContainsFunc(s.Nodes, isOff)
+}
+
+// OffersCounters reports whether the key a leads to performance_schema. A restart is no step for a troubled cluster,
+// where that key leads to the cure.
+func OffersCounters(e *console.Env) bool {
+	return LacksCounters(e.Snap) && e.Snap.Headline.Level < model.LevelWarning && e.WhyNoFiles != console.IsRecording
+}
+
+// CountersKeys returns that key, if it is offered.
+func CountersKeys(s *console.Console) []console.Action {
+	if !OffersCounters(&s.Env) {
+		return nil
+	}
+	propose := func(s *console.Console) { ProposeSetting(s, variables.Order{Name: "performance_schema", Value: "ON"}) }
+	return []console.Action{
+		console.Do("count calls and errors by statement", propose, "a").
+			Detail("performance_schema, by a rolling restart; shows the plan and asks first").
+			InFooter("count calls").Unless(s.WhyReadOnly),
+	}
+}
