@@ -28,7 +28,7 @@ func addHelp(root *cobra.Command) {
 	root.SetHelpCommand(&cobra.Command{
 		Use:               "help [COMMAND | PAGE | WORDS]",
 		Short:             "Print the help of a command, or a page of the manual",
-		Example:           "galeratop help emergency\ngaleratop help 1040\ngaleratop help recover.md | less",
+		Example:           "galeratop help emergency\ngaleratop help add a node\ngaleratop help recover.md | less",
 		RunE:              runHelp,
 		ValidArgsFunction: completeTopic,
 	})
@@ -38,8 +38,8 @@ func runHelp(help *cobra.Command, args []string) error {
 	topic := strings.Join(args, " ")
 	c, rest, err := help.Root().Find(args)
 	isCommand := err == nil && (c.HasParent() || len(rest) == 0)
-	// Neither "writes hang" nor "check disk space" is about the command that it begins with.
-	isQuestion := len(rest) > 1 || (len(rest) == 1 && manual.Symptom(topic) != "")
+	// Neither "writes hang" nor "check disk space" is about the command that it begins with, but "check db1" is.
+	isQuestion := len(rest) > 1 || (len(rest) == 1 && !strings.ContainsAny(rest[0], "0123456789.:/-"))
 	if isCommand && !isQuestion {
 		c.InitDefaultVersionFlag()
 		return c.Help()
@@ -60,52 +60,73 @@ func runHelp(help *cobra.Command, args []string) error {
 	return writePaged(help.Context(), out, page)
 }
 
-// lookUp answers words that name no page: a symptom, a line of an error log, an id, or anything else.
+// lookUp answers words that name no page: a line of an error log, an id, a symptom or a question.
 func lookUp(help *cobra.Command, words string) error {
-	rows := manual.Symptom(words)
-	if cause := errorlog.Match(errorlog.Line{Text: words, Level: errorlog.Error}); cause != nil {
-		rows += manual.Entries(cause.ID, "reference/causes") +
-			"One line can mislead. galeratop logs reads the whole error log.\n\n"
-	}
-	rows += manual.Entries(words, "")
-	hits := manual.Search(words)
 	out := help.OutOrStdout()
+	width, hits := proseWidth(out), manual.Search(words)
+	rows := manual.Entries(words, "")
+	if cause := errorlog.Match(errorlog.Line{Text: words, Level: errorlog.Error}); cause != nil {
+		rows = manual.Entries(cause.ID, "reference/causes") +
+			"One line can mislead. galeratop logs reads the whole error log.\n\n" + rows
+	}
 	if rows != "" {
-		const more = 3
-		width := proseWidth(out)
-		return writePaged(help.Context(), out, manual.Render(rows, width)+hitList("\nMore:", hits, more, width))
+		return writePaged(help.Context(), out, manual.Render(rows, width)+otherHits(hits, width))
 	}
 	if hits == nil {
 		return usage("the manual has nothing on %q; try other words, galeratop help emergency, or a page: %s",
 			words, cmp.Or(pageList(help.Root()), "none in this build"))
 	}
-	const most = 6
-	list := hitList("No page has that name. These fit best:", hits, most, proseWidth(help.ErrOrStderr()))
-	_, _ = io.WriteString(help.ErrOrStderr(), list)
-	return usage("") // Scripts tell by the exit code whether a command or a page exists.
+	symptom := manual.Symptom(words, hits[0].Topic)
+	text := bestHit(hits[0], width)
+	if symptom != "" {
+		text += "\n" + manual.Render(symptom, width)
+	}
+	if _, err := io.WriteString(out, text+otherHits(hits[1:], width)); err != nil {
+		return err
+	}
+	if symptom == "" && !strings.Contains(words, " ") {
+		return usage("") // Scripts tell by the exit code whether a command or a page exists.
+	}
+	return nil
 }
 
-// hitList names the first hits, each with one line of its text.
-func hitList(title string, hits []manual.Hit, most, width int) string {
-	if hits == nil {
+// bestHit shows the beginning of a section, which has its command. With the other hits, that fills about a screen.
+func bestHit(h manual.Hit, width int) string {
+	const lines = 16
+	if h.Item != "" {
+		return placeOf(h) + ":\n" + humanize.Hanging("    ", h.Line, width)
+	}
+	text, isWhole := manual.Opening(h.Topic, width, lines)
+	if !isWhole {
+		text += "\nThe command in the first line prints the rest.\n"
+	}
+	return "From " + placeOf(h) + ":\n\n" + text
+}
+
+func otherHits(hits []manual.Hit, width int) string {
+	const most = 3
+	if len(hits) == 0 {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString(title + "\n")
+	b.WriteString("\nMore:\n")
 	for _, h := range hits[:min(len(hits), most)] {
-		switch {
-		case h.Item == "":
-			b.WriteString("  galeratop help " + h.Topic + "\n")
-		case h.Topic == "":
-			b.WriteString("  " + h.Item + "\n")
-		default:
-			b.WriteString("  " + h.Item + ", in " + h.Topic + "\n")
-		}
-		if h.Line != "" {
+		b.WriteString("  " + placeOf(h) + "\n")
+		if h.Item != "" { // The topic of a section is its title already.
 			b.WriteString(ansi.Truncate("      "+h.Line, width, "...") + "\n")
 		}
 	}
 	return b.String()
+}
+
+func placeOf(h manual.Hit) string {
+	switch {
+	case h.Item == "":
+		return "galeratop help " + h.Topic
+	case h.Topic == "":
+		return h.Item
+	}
+	return h.Item + ", in " + h.Topic
 }
 
 // writePaged uses the pager for a text that is longer than the terminal. Without one that starts, it prints the text.

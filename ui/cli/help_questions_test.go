@@ -17,24 +17,20 @@ func TestHelpAnswersPlainQuestions(t *testing.T) {
 	var missed []string
 	for _, line := range lines {
 		question, answers, _ := strings.Cut(line, " => ")
-		got := helpOn(t, question)
-		hits := firstHits(got.Out + got.Err)
-		isThere := func(answer string) bool { return strings.Contains(hits, strings.ReplaceAll(answer, "~", " ")) }
+		hit := firstHit(helpOn(t, question).Out)
+		isThere := func(answer string) bool { return strings.Contains(hit, strings.ReplaceAll(answer, "~", " ")) }
 		if !slices.ContainsFunc(strings.Fields(answers), isThere) {
 			missed = append(missed, question)
 		}
 	}
-	t.Logf("of %d questions, these have no answer in the first three hits: %q", len(lines), missed)
-	if len(missed) > len(lines)/4 {
-		t.Error("want at most a quarter")
+	t.Logf("of %d questions, these do not have their answer first: %q", len(lines), missed)
+	if len(missed) > len(lines)/5 {
+		t.Error("want at most a fifth")
 	}
 }
 
-// firstHits cuts a list after its third hit. The rows of symptoms, which have three hits below them, stay whole.
-func firstHits(output string) string {
-	if !strings.HasPrefix(output, "No page") {
-		return output
-	}
+// firstHit returns the first two lines of an answer: its topic, and the description if it is a flag, key or column.
+func firstHit(output string) string {
 	lines := strings.SplitAfter(output, "\n")
-	return strings.Join(lines[:min(len(lines), 1+3*2)], "")
+	return strings.Join(lines[:min(len(lines), 2)], "")
 }

@@ -99,8 +99,11 @@ func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
 	const section, topic = "## What is flow control?\n", "recover#what-is-flow-control"
 	manual.Files = fstest.MapFS{"docs/recover.md": {Data: []byte("# Overflow control\n" + section)}}
 	got := runCommand(t, "help", "Flow", "control")
-	if got.Code != exitUsage || !strings.Contains(got.Err, topic) || strings.Contains(got.Err, "overflow") {
+	if got.Code != exitOK || !strings.Contains(firstHit(got.Out), topic) || strings.Contains(got.Out, "overflow") {
 		t.Errorf("by words: %+v", got)
+	}
+	if got := runCommand(t, "help", "flow"); got.Code != exitUsage || !strings.Contains(got.Out, topic) {
+		t.Errorf("one word that is no command or page: %+v, want the section and the exit code for usage", got)
 	}
 	if got := runCommand(t, "help", topic); got.Out != section {
 		t.Errorf("by the topic: %+v", got)
@@ -130,7 +133,7 @@ func TestHelpLeadsFromASymptomToItsAnswer(t *testing.T) {
 		"writes hang":                     "#writes-stand-still",
 		"alter table stuck":               "#writes-stand-still",
 		"Waiting for table metadata lock": "#see-who-blocks-whom",
-		"the disk of db1 is full":         "#list-all-findings",
+		"the disk of db1 is full":         "#a-disk-is-full",
 		"node won't join":                 "#a-node-is-down-or-does-not-join",
 		"two nodes have different data":   "#compare-the-rows",
 		"change the refresh interval":     "#the-refresh-interval",
@@ -173,15 +176,20 @@ func TestHelpPutsTheBestSectionFirst(t *testing.T) {
 		"restoring backups on db7":      "recover#restore-the-cluster-from-a-backup",
 		"add a node":                    "change#add-a-node",
 		"retire a node":                 "change#retire-a-node",
+		"upgrade mariadb":               "change#restart-or-upgrade-all-nodes",
+		"upgrade galeratop":             "upgrade#upgrade-galeratop",
+		"change max_connections":        "change#change-a-setting",
+		"change sort_buffer_size":       "change#change-a-setting",
+		"verify data":                   "data#compare-the-rows",
+		"restore a slow backup":         "recover#restore-the-cluster-from-a-backup",
 		"gcache.size":                   "change#how-large-must-the-gcache-be",
 	} {
-		got := helpOn(t, words)
-		if _, list, _ := strings.Cut(got.Err, "galeratop help "); !strings.HasPrefix(list, want+"\n") {
+		if got := helpOn(t, words); !strings.Contains(firstHit(got.Out), want) {
 			t.Errorf("%s: %+v, want %s first", words, got, want)
 		}
 	}
 	got := helpOn(t, "how do I add a column to a big table without downtime")
-	if !strings.Contains(got.Err, "change#check-a-schema-change-with-ddl") {
+	if !strings.Contains(got.Out, "change#check-a-schema-change-with-ddl") {
 		t.Errorf("a question of which no section has most words: %+v", got)
 	}
 }

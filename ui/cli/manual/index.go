@@ -1,7 +1,7 @@
 package manual
 
 import (
-	"slices"
+	_ "embed" // for tasks.txt
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lazy"
@@ -9,20 +9,23 @@ import (
 )
 
 // part is the text between two headings.
-type part struct{ page, anchor, text string }
+type part struct {
+	page, anchor, title, text string
+	parent                    string // is the title of the section or page that it belongs to.
+}
 
 func (p part) topic() string { return p.page + "#" + p.anchor }
 
-// parts returns those that are written for users.
+func (p part) isForDevelopers() bool { return strings.HasPrefix(p.page, "dev/") }
+
 func parts() (all []part) {
 	for _, name := range Pages() {
-		if strings.HasPrefix(name, "dev/") {
-			continue
-		}
 		page, _ := Page(name)
+		titles := map[int]string{} // by depth
 		for line, h := range outline(page) {
 			if h.depth > 0 {
-				all = append(all, part{page: name, anchor: h.anchor})
+				titles[h.depth] = oneLine(strings.TrimLeft(line, "#"))
+				all = append(all, part{page: name, anchor: h.anchor, title: titles[h.depth], parent: titles[h.depth-1]})
 			} else if len(all) > 0 {
 				all[len(all)-1].text += line
 			}
@@ -34,12 +37,18 @@ func parts() (all []part) {
 // document is what a search can find: a section, or one flag, key or column.
 type document struct {
 	Hit
-	title string   // names its subject
-	lines []string // are the sentences and rows of which a hit shows one
-	// aliases say its subject in other words: the links to a section and its page's name, or an item's description.
-	aliases     string
-	isReference bool
+	names   []string // are its title, and the tasks that it serves.
+	context string   // is the title above it, and the texts of the links to it.
+	body    string
+	weight  float64
 }
+
+// Most people who ask want to do something. The reference comes first only where no task fits nearly as well.
+const (
+	weightOfTask   = 1
+	weightOfDetail = 0.7
+	weightOfItem   = 0.6
+)
 
 // itemPages are the pages in which each row that begins with a name is a document, with the noun for such a row.
 var itemPages = map[string]string{
@@ -47,23 +56,57 @@ var itemPages = map[string]string{
 }
 
 func documents() (all []document) {
-	sections := parts()
+	sections, tasks := parts(), tasksByTopic()
 	labels := linkLabels(sections)
 	for _, p := range sections {
-		if p.page == index {
+		served := tasks[p.topic()]
+		if p.page == index || (p.isForDevelopers() && served == nil) {
 			continue
 		}
 		if noun := itemPages[p.page]; noun != "" {
 			all = append(all, items(p, noun)...)
 			p.text = itemRow().ReplaceAllString(p.text, "")
 		}
-		all = append(all, document{
-			Hit: Hit{Topic: p.topic()}, title: p.anchor, lines: sentences(p.text),
-			aliases:     p.page + " " + labels[p.anchor],
-			isReference: strings.HasPrefix(p.page, "reference/"),
-		})
+		d := document{
+			Hit: Hit{Topic: p.topic()}, names: append(served, p.title), weight: weightOfTask,
+			context: p.parent + " " + labels[p.anchor], body: oneLine(output().ReplaceAllString(p.text, "")),
+		}
+		if served == nil {
+			d.weight = weightOfDetail
+		}
+		all = append(all, d)
 	}
 	return append(all, configKeys()...)
+}
+
+//go:embed tasks.txt
+var taskList string
+
+// tasksByTopic reads tasks.txt, and adds each symptom to the first section that its row links to.
+func tasksByTopic() map[string][]string {
+	tasks, topic := map[string][]string{}, ""
+	for line := range strings.Lines(taskList) {
+		if strings.HasPrefix(line, "\t") {
+			tasks[topic] = append(tasks[topic], strings.Split(strings.TrimSpace(line), "; ")...)
+		} else {
+			topic = strings.TrimSpace(line)
+		}
+	}
+	page, _ := Page(symptoms)
+	for line := range strings.Lines(page) {
+		if topics := linkedTopics(line); topics != nil && strings.HasPrefix(line, "|") {
+			tasks[topics[0]] = append(tasks[topics[0]], strings.Split(cell().FindStringSubmatch(line)[1], ",")...)
+		}
+	}
+	return tasks
+}
+
+func linkedTopics(text string) (topics []string) {
+	for _, m := range link().FindAllStringSubmatch(text, -1) {
+		_, anchor, _ := strings.Cut(m[2], "#")
+		topics = append(topics, nameOf(m[2])+"#"+anchor)
+	}
+	return topics
 }
 
 // linkLabels returns the texts of all links by their anchor. They often say a heading in other words.
@@ -81,8 +124,8 @@ func linkLabels(sections []part) map[string]string {
 var (
 	// itemRow matches a row that begins with code, and its first two cells.
 	itemRow = lazy.Regexp("(?m)^\\| (`.+?) \\| (.+?) \\|.*\n")
-	// lineEnd matches the end of a sentence or of a paragraph, and the start of a row or of an item in a list.
-	lineEnd = lazy.Regexp(`\.\s+|\n\n|\n\|(?:-+\|)*|\n *- `)
+	// output matches a pictured screen or output, which shows the words of every subject.
+	output = lazy.Regexp("(?s)```(?:text|console)\n.*?```")
 )
 
 func items(p part, noun string) (all []document) {
@@ -90,7 +133,7 @@ func items(p part, noun string) (all []document) {
 		name := oneLine(row[1])
 		d := item(name, Hit{Item: noun + " " + name, Topic: p.topic(), Line: oneLine(row[2])})
 		if p.page == "reference/keys" { // The name of a key, such as Right or End, says nothing of its subject.
-			d.title = ""
+			d.names = []string{d.Line}
 		}
 		all = append(all, d)
 	}
@@ -98,7 +141,7 @@ func items(p part, noun string) (all []document) {
 }
 
 func item(name string, h Hit) document {
-	return document{Hit: h, title: name, lines: []string{h.Line}, aliases: h.Line, isReference: true}
+	return document{Hit: h, names: []string{name, h.Line}, weight: weightOfItem}
 }
 
 // configKeys takes the comment above a key, or above its group of keys, as its description.
@@ -121,25 +164,6 @@ func configKeys() (all []document) {
 }
 
 var configKey = lazy.Regexp(`^#?(\w+) = `)
-
-// sentences returns the sentences and rows of a text, and then its lines of code. Pictured screens and outputs are left
-// out, since they show the words of every subject.
-func sentences(text string) []string {
-	var lines, code []string
-	for i, piece := range strings.Split(text, "```") {
-		language, rest, _ := strings.Cut(piece, "\n")
-		if i%2 == 0 {
-			lines = append(lines, lineEnd().Split(piece, -1)...)
-		} else if language != "text" && language != "console" {
-			code = append(code, strings.Split(rest, "\n")...)
-		}
-	}
-	lines = append(lines, code...)
-	for i, line := range lines {
-		lines[i] = oneLine(line)
-	}
-	return slices.DeleteFunc(lines, func(line string) bool { return line == "" })
-}
 
 // oneLine returns Markdown as one line of text.
 func oneLine(text string) string {

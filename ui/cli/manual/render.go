@@ -44,6 +44,20 @@ func Render(page string, width int) string {
 	return strings.Join(blocks, "\n")
 }
 
+// Opening renders as many paragraphs from the start of a section as fit into some lines, and at least one beside the
+// title. It reports whether that is all of the section.
+func Opening(topic string, width, lines int) (text string, isWhole bool) {
+	section, _ := Page(topic)
+	for i, span := range block().FindAllStringIndex(section, -1) {
+		longer := Render(section[:span[1]], width)
+		if i > 1 && strings.Count(longer, "\n") > lines {
+			return text, false
+		}
+		text = longer
+	}
+	return text, true
+}
+
 // renderOutput wraps what a command has printed, but not the command.
 func renderOutput(text string, width int) string {
 	var out strings.Builder

@@ -5,27 +5,30 @@ import (
 	"strings"
 )
 
-// index is the page with the contents and the table of symptoms.
-const index = "README"
+const (
+	index    = "README" // is the page with the contents.
+	symptoms = index + "#look-up-a-symptom"
+)
 
-// Symptom returns the rows of the table of symptoms that a description mentions, as "my writes hang" does "hang". It
-// returns "" if there is none.
-func Symptom(description string) string {
+// Symptom returns the rows of the table of symptoms that lead to a topic, and that a description mentions, as "my
+// writes hang" does "hang". It returns "" if there is none.
+func Symptom(description, topic string) string {
 	stems := stemmer{}
 	terms := stems.terms(description)
-	lacks := func(term string) bool { return !strings.Contains(terms, " "+term+" ") }
-	mentioned := func(key string) bool { return !slices.ContainsFunc(strings.Fields(stems.terms(key)), lacks) }
-	page, _ := Page(index + "#look-up-a-symptom")
-	return rowsOf(page, mentioned)
+	lacks := func(term string) bool { return !slices.Contains(terms, term) }
+	page, _ := Page(symptoms)
+	return rowsOf(page, func(key, row string) bool {
+		return !slices.ContainsFunc(stems.terms(key), lacks) && slices.Contains(linkedTopics(row), topic)
+	})
 }
 
 // Entries returns the rows of tables whose first cell names something, such as a rule or a key, below the topic that
 // has them. If within is not empty, only that page is searched. It returns "" if there is none.
 func Entries(name, within string) string {
 	var out strings.Builder
-	names := func(key string) bool { return strings.EqualFold(strings.Trim(key, " `"), name) }
+	names := func(key, _ string) bool { return strings.EqualFold(strings.Trim(key, " `"), name) }
 	for _, p := range parts() {
-		if p.page == index || within != "" && p.page != within {
+		if p.page == index || p.isForDevelopers() || (within != "" && p.page != within) {
 			continue
 		}
 		if rows := rowsOf(p.text, names); rows != "" {
@@ -36,13 +39,14 @@ func Entries(name, within string) string {
 }
 
 // rowsOf returns the rows of tables whose first cell lists a key that matches, each below its table's header.
-func rowsOf(text string, matches func(key string) bool) string {
+func rowsOf(text string, matches func(key, row string) bool) string {
 	var out strings.Builder
 	for _, m := range block().FindAllStringSubmatch(text, -1) {
 		rows := strings.SplitAfter(m[2], "\n")
 		for _, row := range rows[min(2, len(rows)):] {
 			first := cell().FindStringSubmatch(row)
-			if first != nil && slices.ContainsFunc(strings.Split(first[1], ","), matches) {
+			inRow := func(key string) bool { return matches(key, row) }
+			if first != nil && slices.ContainsFunc(strings.Split(first[1], ","), inRow) {
 				out.WriteString(rows[0] + rows[1] + row + "\n")
 			}
 		}

@@ -4,42 +4,27 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
-
-	"github.com/kljensen/snowball/english"
 )
 
 // Hit is a section, or a flag, key or column, that fits a search.
 type Hit struct {
 	Topic string // is what help takes to print the section. A key of config.toml has none.
 	Item  string // names the flag, key or column. It is empty for a section.
-	Line  string // is the description of an item, or the line of a section that fits best.
+	Line  string // describes the item.
 }
 
 // Search returns what fits some words, the best first. People ask in their own words and paste whole messages, so a
-// hit need not have every word. Rare words count most.
+// hit need not have every word. Rare words count most, and most of all in a title or a task.
 func Search(words string) (hits []Hit) {
 	stems := stemmer{}
-	indexed := documents()
-	all := make([]*candidate, 0, len(indexed))
-	for _, d := range indexed {
-		all = append(all, newCandidate(d, stems))
-	}
-	phrase := stems.terms(words)
-	var asked float64
-	for _, term := range slices.Compact(slices.Sorted(strings.FieldsSeq(phrase))) {
-		weights := weightsOf(all, term, stems.synonyms(term))
-		asked += weights[" "+term+" "]
-		for _, c := range all {
-			c.add(weights)
-		}
-	}
+	all, rarity := candidates(stems)
+	question := parseQuestion(words, stems, rarity)
 	for _, c := range all {
-		c.finish(phrase, asked)
+		c.score = c.scoreFor(question, rarity)
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(b.score, a.score) })
 	for _, c := range all {
-		if c.score <= all[0].score/3 {
+		if c.score <= all[0].score/4 {
 			break
 		}
 		// Several commands have the same flag, and several panes the same column.
@@ -51,94 +36,124 @@ func Search(words string) (hits []Hit) {
 	return hits
 }
 
-// candidate is a document during a search. Its own texts are terms.
+// candidate is a document during a search.
 type candidate struct {
-	document
-	heading, body, named string
-	lineTerms            []string
-	lineScores           []float64
-	score                float64
-	matched              float64 // is the weight of the question's words that it has.
+	Hit
+	weight float64
+	names  [][]string         // are the terms of its title, and of each of its tasks.
+	counts map[string]float64 // says how often it has each term, weighted by the field as in BM25F.
+	score  float64
+}
+
+// candidates returns all documents, and the inverse document frequency of each of their terms.
+func candidates(stems stemmer) (all []*candidate, rarity map[string]float64) {
+	rarity = map[string]float64{}
+	var total float64
+	for _, d := range documents() {
+		c := newCandidate(d, stems)
+		all = append(all, c)
+		size := 1.0
+		if d.Item != "" {
+			size = 0.1 // Counted in full, the many one-line items would make every word look rare.
+		}
+		total += size
+		for term := range c.counts {
+			rarity[term] += size
+		}
+	}
+	for term, having := range rarity {
+		rarity[term] = math.Log(1+total/(having+1)) * importance(term)
+	}
+	return all, rarity
 }
 
 func newCandidate(d document, stems stemmer) *candidate {
-	c := &candidate{document: d, heading: stems.terms(d.title), named: stems.terms(d.aliases)}
-	for _, line := range d.lines {
-		c.lineTerms = append(c.lineTerms, stems.terms(line))
+	const inName, inContext, usualLength = 5, 1, 100 // the length is that of a body, in terms
+	c := &candidate{Hit: d.Hit, weight: d.weight, counts: map[string]float64{}}
+	count := func(terms []string, weight float64) {
+		for _, term := range terms {
+			c.counts[term] += weight
+		}
 	}
-	c.body = strings.Join(c.lineTerms, "")
-	c.lineScores = make([]float64, len(d.lines))
+	for _, name := range d.names {
+		terms := stems.terms(name)
+		c.names = append(c.names, terms)
+		count(terms, inName/math.Sqrt(float64(len(d.names)))) // many tasks must not make a section fit everything
+	}
+	count(stems.terms(d.context), inContext)
+	body := stems.terms(d.body)
+	count(body, 1/(1+float64(len(body))/usualLength))
 	return c
 }
 
-// fit says how much a candidate is about a term, much as Okapi BM25 does.
-func (c *candidate) fit(term string) float64 {
-	const usualLength, ofHeading, ofAlias = 800, 1, 0.5 // the length is that of a body, in bytes
-	times := float64(strings.Count(c.body, term))
-	fit := times / (times + 0.5 + float64(len(c.body))/usualLength)
-	if strings.Contains(c.heading, term) {
-		fit += ofHeading
+// scoreFor adds to the candidate's BM25F the fit of its best name. Without that, "add a node" would fit a section that
+// has "add an index" and "drain a node" just as well. A candidate loses for each word that it lacks.
+func (c *candidate) scoreFor(question []word, rarity map[string]float64) float64 {
+	const saturation, ofName = 2, 0.5 // saturation is BM25's k1
+	var text, asked, found float64
+	for _, w := range question {
+		text += w.best(func(term string) float64 { return c.counts[term] / (c.counts[term] + saturation) })
+		found += w.best(func(term string) float64 { return min(c.counts[term], 1) })
+		asked += w.best(func(string) float64 { return 1 })
 	}
-	if strings.Contains(c.named, term) {
-		fit += ofAlias
+	if found == 0 {
+		return 0
 	}
-	return fit
+	var name float64
+	for _, terms := range c.names {
+		name = max(name, nameFit(terms, question, rarity))
+	}
+	return c.weight * (text + ofName*name) * math.Sqrt(found/asked)
 }
 
-// weightsOf returns how much a term and its synonyms count. A word such as "more" counts little, however rare it is.
-func weightsOf(all []*candidate, term string, synonyms []string) map[string]float64 {
-	const ofSynonym, ofStopWord = 0.8, 0.5
-	own := rarity(all, " "+term+" ")
-	if english.IsStopWord(term) {
-		own *= ofStopWord
+// nameFit is the weight of the question's words in a name, times the share of the name that they cover.
+func nameFit(name []string, question []word, rarity map[string]float64) float64 {
+	var matched, whole float64
+	for _, term := range name {
+		whole += rarity[term]
 	}
-	weights := map[string]float64{" " + term + " ": own}
-	for _, other := range synonyms {
-		weights[other] = ofSynonym * min(rarity(all, other), own)
+	covered := map[string]bool{}
+	for _, w := range question {
+		best := ""
+		for _, term := range name {
+			if !covered[term] && w[term] > w[best] {
+				best = term
+			}
+		}
+		matched += w[best]
+		covered[best] = true
 	}
-	return weights
+	if matched == 0 {
+		return 0
+	}
+	var share float64
+	for term := range covered {
+		share += rarity[term] / whole
+	}
+	return matched * share
 }
 
-// add scores one word of the question. The candidate and each of its lines count the word or its best synonym.
-func (c *candidate) add(weights map[string]float64) {
-	c.score += best(weights, c.fit)
-	c.matched += best(weights, func(term string) float64 { return math.Ceil(min(c.fit(term), 1)) })
-	for i, line := range c.lineTerms {
-		c.lineScores[i] += best(weights, func(term string) float64 { return min(float64(strings.Count(line, term)), 1) })
-	}
-}
+// word is one word of a question: its term and the synonyms, each with its weight.
+type word map[string]float64
 
-func best(weights map[string]float64, fit func(term string) float64) (score float64) {
-	for term, weight := range weights {
+// best returns the highest weighted fit among the word's terms.
+func (w word) best(fit func(term string) float64) (score float64) {
+	for term, weight := range w {
 		score = max(score, weight*fit(term))
 	}
 	return score
 }
 
-func rarity(all []*candidate, term string) float64 {
-	having := 1.0
-	for _, c := range all {
-		if c.fit(term) > 0 {
-			having++
+func parseQuestion(text string, stems stemmer, rarity map[string]float64) (question []word) {
+	const ofSynonym = 0.7
+	terms := stems.terms(impliedWords(text))
+	for _, term := range slices.Compact(slices.Sorted(slices.Values(terms))) {
+		w := word{term: rarity[term]}
+		for _, other := range stems.synonyms(term) {
+			// A synonym may be rarer than the word, but says no more about the question.
+			w[other] = ofSynonym * min(rarity[other], cmp.Or(rarity[term], rarity[other]))
 		}
+		question = append(question, w)
 	}
-	return math.Log(1 + float64(len(all))/having)
-}
-
-// finish chooses the line to show. It prefers a candidate that has most of what was asked, words that stand in one line
-// or in their order, and a guide to the reference.
-func (c *candidate) finish(phrase string, asked float64) {
-	const ofLine, ofVerbatim, ofGuide = 0.5, 1.5, 1.3
-	if len(c.lines) > 0 {
-		most := slices.Max(c.lineScores)
-		c.Line = c.lines[slices.Index(c.lineScores, most)]
-		c.score += ofLine * most
-	}
-	c.score *= math.Sqrt(c.matched / max(asked, 1))
-	if strings.Contains(c.heading, phrase) || strings.Contains(c.body, phrase) {
-		c.score *= ofVerbatim
-	}
-	if !c.isReference {
-		c.score *= ofGuide
-	}
+	return question
 }
