@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-const printedPage = "dev/printed.md"
+const printedPage = "../testdata/printed-commands.md"
 
 // changes matches how a statement or command that changes something begins.
 var changes = regexp.MustCompile(`\b(?:SET (?:GLOBAL|STATEMENT)(?: \w+)?|SET PERSIST|(?:ALTER|ANALYZE|OPTIMIZE|RENAME|TRUNCATE) TABLE|` +
@@ -97,7 +97,7 @@ func TestEveryPrintedCommandIsListedWithItsTest(t *testing.T) {
 	for folder, text := range texts {
 		for _, verb := range slices.Compact(slices.Sorted(slices.Values(verbsIn(text)))) {
 			if !slices.Contains(listed[folder], verb) {
-				t.Errorf("%s has %q: add it to docs/%s", folder, verb, printedPage)
+				t.Errorf("%s has %q: add it to %s", folder, verb, printedPage)
 			}
 		}
 	}

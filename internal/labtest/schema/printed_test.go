@@ -33,7 +33,7 @@ func paste(t *testing.T, n *cluster.Node, statement string) {
 // these is checked with the manual.
 func listedFor(t *testing.T, test string) (statements []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/dev/printed.md")
+	page, err := os.ReadFile("../../../testdata/printed-commands.md")
 	must(t, err)
 	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\|.*`"+test+"`").FindAllStringSubmatch(string(page), -1) {
 		statements = append(statements, row[1])
