@@ -68,7 +68,8 @@ func newPreflightCommand(std *streams, res *resolver, sessions sessionBuilder) *
 	c.Flags().BoolVar(&f.recover, "recover-position", false, "after a crash, let the stopped server recover its position; this replays the InnoDB redo log")
 	c.Flags().BoolVar(&f.bootstrap, "bootstrap", false, "the node is to be bootstrapped")
 	c.Flags().BoolVar(&f.acceptSST, "accept-sst", false, "a full copy of the data (SST) is acceptable")
-	c.Flags().BoolVar(&f.guard, "guard", false, "exit 0 unless the start could split the cluster or lose data; lets through one that only fails or waits")
+	c.Flags().BoolVar(&f.guard, "guard", false,
+		"exit 0 unless the start could split the cluster or lose known writes; lets an SST through, without a copy")
 	connectFlagsWith(c.Flags(), &f.connect, "client-defaults-file")
 	return c
 }
