@@ -22,6 +22,7 @@ var spellings = strings.NewReplacer(
 	"n't ", " not ", "n’t ", " not ", " cannot ", " not ", " cant ", " not ", " wont ", " not ", " doesnt ", " not ",
 	" set up ", " setup ", " setting up ", " setup ", " log in ", " login ", " back up ", " backup ",
 	" shut down ", " shutdown ", " roll back ", " rollback ", " fail over ", " failover ", " time out ", " timeout ",
+	" timing out ", " timeout ", " times out ", " timeout ", " timed out ", " timeout ",
 	" data center", " datacenter", " data centre", " datacenter", " process list", " processlist",
 	" post-mortem", " postmortem", " post mortem", " postmortem", " readonly ", " read only ", " e-mail", " email",
 	" rid of ", " remove ", " healthcheck", " health check", " splitbrain", " split brain", " loadbalancer", " load balancer",
