@@ -14,8 +14,8 @@ import (
 const fillers = " a about also am an and any anyone are as at be been being but by can could d did do does doing for " +
 	"from get gets getting go going got had has have help how i if in into is it its just like ll m me mean means " +
 	"my now of on or our please possible re really s should so some something t than that the their them then " +
-	"there these they this to us use used using ve very want was way we went were what when where which while why will " +
-	"with would you your "
+	"there these they this to us use used using ve very want was way we went were what when where which while " +
+	"why will with would you your "
 
 // spellings joins what people write as two words or as one, where the parts alone mean something else.
 var spellings = strings.NewReplacer(
@@ -25,7 +25,8 @@ var spellings = strings.NewReplacer(
 	" timing out ", " timeout ", " times out ", " timeout ", " timed out ", " timeout ",
 	" data center", " datacenter", " data centre", " datacenter", " process list", " processlist",
 	" post-mortem", " postmortem", " post mortem", " postmortem", " readonly ", " read only ", " e-mail", " email",
-	" rid of ", " remove ", " healthcheck", " health check", " splitbrain", " split brain", " loadbalancer", " load balancer",
+	" rid of ", " remove ", " healthcheck", " health check", " splitbrain", " split brain",
+	" loadbalancer", " load balancer",
 )
 
 // synonyms has a line for each subject that people and the manual name in different words.
