@@ -36,7 +36,7 @@ func TestGraphsReachNinetyDaysAndReadEachStepOnce(t *testing.T) {
 		for _, span := range []string{"1h", "6h", "24h", "7d", "30d", "90d"} {
 			s.Press("H").Tick(1).Has("paused 0%  last "+span, fullGraph)
 		}
-		s.Press("2").Has("up to 90d back").Press("3").Has("90d ago", fullGraph).Press("H").Lacks(fullGraph)
+		s.Press("2").Has("up to 90d back").Press("3").Has("90d ago", fullGraph).Press("H").Lacks("90d")
 	})
 	if history.asked != 3 {
 		t.Errorf("asked %d times, want once for minutes, hours and days", history.asked)

@@ -100,11 +100,11 @@ var accountCounts = &Statement{
 	Name: "counts by account", Subject: model.SubjectAccounts, Grant: Digests.Grant,
 	Cadence: Cadence{Visible: Digests.Cadence.Visible, History: Digests.Cadence.History, Rows: 500, Expensive: true},
 	Forms: []Form{{
-		PerfS: true, Columns: []string{"account", "calls", "failed", "schema_changes"},
-		SQL: `SELECT ` + exact("USER") + ` AS account, SUM(COUNT_STAR) AS calls, SUM(SUM_ERRORS) AS failed,
+		PerfS: true, Columns: []string{"by_user", "calls", "failed", "schema_changes"},
+		SQL: `SELECT ` + exact("USER") + ` AS by_user, SUM(COUNT_STAR) AS calls, SUM(SUM_ERRORS) AS failed,
  SUM(IF(EVENT_NAME REGEXP '/(alter|create|drop|rename)_(table|index)$|/truncate$', COUNT_STAR, 0)) AS schema_changes
  FROM performance_schema.events_statements_summary_by_user_by_event_name
- WHERE COUNT_STAR <> 0 AND USER IS NOT NULL GROUP BY account ORDER BY calls DESC LIMIT %d`,
+ WHERE COUNT_STAR <> 0 AND USER IS NOT NULL GROUP BY by_user ORDER BY calls DESC LIMIT %d`,
 	}},
 	Start: func(s *model.Sample) { s.Slow.Accounts = &model.AccountCounts{Of: map[string]model.AccountCount{}} },
 	Row: func(s *model.Sample, r Row) {

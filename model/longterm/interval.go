@@ -19,7 +19,7 @@ const (
 )
 
 // HowToGet is what to say where there is no history.
-const HowToGet = "there is no history: run galeratop record (see galeratop help recorder)"
+const HowToGet = "there is no history: run galeratop record (galeratop help keep history)"
 
 // Interval is the summary of some time. Time that nobody watched has no interval, or counts in none of its figures.
 // Its JSON form is stored.

@@ -36,7 +36,7 @@ func (all sums) rows() []any {
 func summaryTables() map[string]*table {
 	return map[string]*table{
 		"events_statements_summary_by_user_by_event_name by_account": workBy("by_account", accountsOf),
-		"events_statements_summary_by_user_by_event_name account":    workBy("account", accountsOf),
+		"events_statements_summary_by_user_by_event_name by_user":    workBy("by_user", accountsOf),
 		"events_statements_summary_by_host_by_event_name by_host":    workBy("by_host", hostsOf),
 		"table_io_waits_summary_by_table by_schema":                  workBy("by_schema", schemasOf),
 		"table_io_waits_summary_by_table by_table":                   workBy("by_table", namedTables),
