@@ -62,7 +62,7 @@ func (m *diffMode) keepIfSampled(s *model.Snapshot) {
 	}
 }
 
-// Next compares in the background, since that unpacks every snapshot of both periods.
+// Next compares in the background, since that reads files, or unpacks every snapshot of both periods.
 func (m *diffMode) Next(*console.Console) tea.Cmd {
 	m.keepIfSampled(m.of.Present())
 	ends, until := diffQuestion{m.from, m.to, m.week}, m.until()
@@ -71,18 +71,15 @@ func (m *diffMode) Next(*console.Console) tea.Cmd {
 		return nil
 	}
 	m.busy, m.asked = true, ends
-	if m.usesHistory() {
-		return m.compareInHistory()
-	}
-	past, recent := m.of.past.Clone(), slices.Clone(m.recent)
+	compare := m.comparison()
 	return func() tea.Msg {
 		const often = 3 * time.Second
 		began := time.Now()
-		report := changes.Across(snapshotsOf(past), past.Time(0), ends.from, until, recent)
+		report, err := compare()
 		refresh := until.Add(max(often, idleShare*time.Since(began)))
 		return diffMsg(func() {
 			m.show(report)
-			m.busy, m.refresh = false, refresh
+			m.busy, m.refresh, m.unread = false, refresh, err
 		})
 	}
 }

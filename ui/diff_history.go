@@ -1,10 +1,9 @@
 package ui
 
 import (
+	"iter"
 	"slices"
 	"time"
-
-	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/changes"
@@ -26,20 +25,54 @@ func (m *diffMode) periods() (before, after changes.Span) {
 	return after.Previous(), after
 }
 
-func (m *diffMode) compareInHistory() tea.Cmd {
+// comparison returns the work to do for the current question.
+func (m *diffMode) comparison() func() (*changes.Report, error) {
+	s, onlyHistory := m.of, m.usesHistory()
 	before, after := m.periods()
-	ctx, source, now := m.of.Ctx, m.of.Opt.History, m.of.Present()
-	return func() tea.Msg {
-		began := time.Now()
-		report, err := changes.Between(ctx, source, before, after)
-		names := privacy.NewRedactor() // The packaged recorder stores pseudonyms.
+	ctx, source, past, recent := s.Ctx, s.Opt.History, s.past.Clone(), slices.Clone(m.recent)
+	_, replay := s.Feed.(player)
+	isRecorded := replay || (len(s.Recorded) > 0 && before.From.Before(s.Recorded[len(s.Recorded)-1].To))
+	names := privacy.NewRedactor() // The packaged recorder stores pseudonyms.
+	if now := s.Present(); !now.Private {
 		names.Learn(now)
+	}
+	inHistory := func() (*changes.Report, error) {
+		report, err := changes.Between(ctx, source, before, after)
 		changes.Rename(report.Rows, names.Original)
-		refresh := after.To.Add(max(time.Minute, idleShare*time.Since(began)))
-		return diffMsg(func() {
-			m.show(report)
-			m.busy, m.refresh, m.unread = false, refresh, err
-		})
+		return report, err
+	}
+	if onlyHistory {
+		return inHistory
+	}
+	return func() (*changes.Report, error) {
+		if isRecorded && source != nil { // Recorded snapshots lack the counters, which the summary has had.
+			report, err := inHistory()
+			isSchema := func(r changes.Row) bool { return r.Kind == changes.Schema }
+			knowsMore := report.Counted || slices.ContainsFunc(report.Rows, isSchema)
+			if err == nil && report.Before > 0 && report.After > 0 && knowsMore {
+				return report, nil
+			}
+		}
+		return changes.Across(named(snapshotsOf(past), names), past.Time(0), after.From, after.To, recent), nil
+	}
+}
+
+// named gives the accounts of recorded snapshots their present names, so that they do not seem to come and go.
+func named(past changes.Past, names *privacy.Redactor) changes.Past {
+	return func(after, until time.Time) iter.Seq[*model.Snapshot] {
+		return func(yield func(*model.Snapshot) bool) {
+			for s := range past(after, until) {
+				for _, n := range s.Nodes {
+					for i := 0; s.Private && n.Sample != nil && i < len(n.Sample.Processes.Rows); i++ {
+						thread := &n.Sample.Processes.Rows[i]
+						thread.User = names.Original(thread.User)
+					}
+				}
+				if !yield(s) {
+					return
+				}
+			}
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/demo"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/ui/console"
@@ -67,5 +68,12 @@ func TestTheMorningIsNoChangeAgainstTheWeekBefore(t *testing.T) {
 	watch(t, cluster(3), console.Options{History: past}, 160, 50, func(s *screen) {
 		s.Tick(3).Press("Z", "6", "h", "Enter").Tick(1).Has("more calls")
 		s.Press("w").Tick(1).Lacks("more calls").Has("No change was seen")
+	})
+}
+
+func TestTopQueriesAndZLeadToTheCounters(t *testing.T) {
+	stock := cluster(3).with(func(_ uint64, n *model.Node) { n.Sample.Server.PerfSchema = model.Off })
+	watch(t, stock, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(5).Press("5").Has("Press a").Press("Z", "Enter").Tick(1).Has("press a")
 	})
 }

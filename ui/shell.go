@@ -206,6 +206,7 @@ func (s *shell) update(msg tea.Msg) tea.Cmd {
 	cmd = tea.Batch(cmd, dispensable(s.loadGraphs()))
 	s.updateDemand()
 	if changed {
+		s.HasRemedy = s.Latest != nil && len(s.remedyKeys()) > 0
 		s.draw()
 	}
 	return cmd

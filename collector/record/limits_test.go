@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/bounded"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model/longterm"
 )
 
 func lineWith(fields string) string {
@@ -111,5 +114,27 @@ func TestAFrameWithoutASizeIsMeasuredFirst(t *testing.T) {
 	_, err = bufferFor(packed.Bytes())
 	if _, is := errors.AsType[*bounded.TooLargeError](err); !is {
 		t.Error(err)
+	}
+}
+
+func TestPastItsCapASummaryLosesTheOldestMinutesFirst(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "shop.gtr")
+	if err := os.WriteFile(path, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w, err := AppendSummary(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.Lazy, w.maxBytes = true, hourlyGrowth+6500
+	for day := range 10 {
+		from := time.Date(2026, 3, 1+day, 12, 0, 0, 0, time.UTC)
+		if err := w.Add(&longterm.Interval{From: from, To: from.Add(time.Minute), Watched: 60}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	entries, _ := os.ReadDir(w.dir)
+	if kept := minutes.list(entries); len(kept) >= 10 || kept[len(kept)-1].Day() != 10 || len(hours.list(entries)) != 9 {
+		t.Errorf("minutes of %v and hours of %v, want the newest minutes and all hours", kept, hours.list(entries))
 	}
 }

@@ -20,6 +20,9 @@ import (
 // MaxSummaryBytes caps a summary. Past it, the oldest days lose their minutes first.
 const MaxSummaryBytes = 300_000_000
 
+// hourlyGrowth is the room that is left for the time until the cap is looked at again.
+const hourlyGrowth = 10_000_000
+
 // SummaryWriter appends to a summary. The lock of the recording keeps other writers away.
 type SummaryWriter struct {
 	dir      string
@@ -168,7 +171,6 @@ func (w *SummaryWriter) encode(in *longterm.Interval) ([]byte, error) {
 // prune removes the oldest files past their number, and then past the cap. It never takes the last two of a tier, from
 // which the next hour and day are summed up.
 func (w *SummaryWriter) prune() error {
-	const growth = 10_000_000 // until the next hour, at most
 	entries, err := os.ReadDir(w.dir)
 	if err != nil {
 		return err
@@ -187,7 +189,7 @@ func (w *SummaryWriter) prune() error {
 	}
 	for _, t := range tiers {
 		kept := t.list(entries)
-		for ; len(kept) > t.days || (len(kept) > 2 && total+growth > w.maxBytes); kept = kept[1:] {
+		for ; len(kept) > t.days || (len(kept) > 2 && total+hourlyGrowth > w.maxBytes); kept = kept[1:] {
 			total -= size(t.path(w.dir, kept[0]))
 			if err := os.Remove(t.path(w.dir, kept[0])); err != nil {
 				return err

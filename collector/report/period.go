@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/humanize"
@@ -36,6 +37,7 @@ type Period struct {
 	Counted  bool     `json:"statements_counted"`
 
 	graphs []graph
+	rises  []string // of all calls and errors, where statements are not counted
 }
 
 // Dearer is a statement that has cost more, or failed, since a time.
@@ -65,7 +67,7 @@ func costOf(u topsql.Usage) Cost {
 
 // PeriodOf returns nil if the history has nothing of a time. With an error, it has what could be read.
 func PeriodOf(ctx context.Context, source longterm.Source, span changes.Span) (*Period, error) {
-	q := longterm.Query{From: span.From.Add(-time.Minute), To: span.To, Step: time.Hour}
+	q := longterm.Query{From: span.From.Truncate(time.Minute), To: span.To, Step: time.Hour}
 	if span.Length() <= 2*longterm.Day {
 		q.Step = time.Minute
 	}
@@ -91,7 +93,20 @@ func PeriodOf(ctx context.Context, source longterm.Source, span changes.Span) (*
 	last, err4 := source.Read(ctx, longterm.WorkOf(sum.To.Add(-2*time.Hour), sum.To))
 	isCounted := func(s longterm.Statement) bool { return s.Calls > 0 }
 	p.Compared, p.Counted = compared, slices.ContainsFunc(longterm.SumWork(last).Statements, isCounted)
+	if !p.Counted {
+		p.rises = risesIn(ctx, source, span)
+	}
 	return p, cmp.Or(err1, err2, err3, err4)
+}
+
+// risesIn compares with the weeks before, or else with the time right before.
+func risesIn(ctx context.Context, source longterm.Source, span changes.Span) []string {
+	for _, before := range []changes.Span{span.WeeksEarlier(), span.Previous()} {
+		if r, _ := changes.Between(ctx, source, before, span); r.Before > 0 { // Dearer has met any damage.
+			return r.Rises()
+		}
+	}
+	return nil
 }
 
 func growthIn(days []longterm.Interval) []Growth {
@@ -218,6 +233,7 @@ func (p *Period) dearerPart() periodPart {
 		part.note = "Unknown: the history has no earlier time to compare with."
 	case !p.Counted:
 		part.note = "Only slow statements are seen, by samples. Calls and errors need performance_schema."
+		part.note = strings.Join(append([]string{part.note}, p.rises...), " ")
 	}
 	for _, d := range p.Dearer {
 		part.rows = append(part.rows, []string{

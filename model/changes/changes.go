@@ -184,8 +184,10 @@ func Rename(rows []Row, name func(string) string) {
 		if r.Kind == Account {
 			r.Name = name(r.Name)
 		}
-		for k := range r.Accounts {
-			r.Accounts[k] = name(r.Accounts[k])
+		var accounts []string
+		for _, account := range r.Accounts {
+			accounts = lists.AppendNew(accounts, name(account))
 		}
+		r.Accounts = accounts
 	}
 }

@@ -33,7 +33,7 @@ func (s Span) WeeksEarlier() Span {
 func Between(ctx context.Context, source longterm.Source, before, after Span) (*Report, error) {
 	earlier, err1 := source.Read(ctx, longterm.WorkOf(before.From, before.To))
 	later, err2 := source.Read(ctx, longterm.WorkOf(after.From, after.To))
-	since, err3 := source.Read(ctx, longterm.Query{From: before.To.Add(-time.Minute), To: after.To, Step: longterm.Day})
+	since, err3 := source.Read(ctx, longterm.Query{From: before.To.Add(-2 * time.Minute), To: after.To, Step: longterm.Day})
 	r := compare(periodOf(earlier, before), periodOf(later, after))
 	slices.SortFunc(r.Rows, byCost)
 	for i := range r.Rows {
@@ -43,7 +43,7 @@ func Between(ctx context.Context, source longterm.Source, before, after Span) (*
 	}
 	events := longterm.Sum(since)
 	r.Incidents = events.Incidents
-	r.addEdits(events.Edits, before.To)
+	r.addEdits(events.Edits, before.To.Add(-time.Minute)) // People know the time of a deploy to the minute at best.
 	return r, errors.Join(err1, err2, err3)
 }
 

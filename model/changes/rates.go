@@ -1,9 +1,13 @@
 package changes
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"slices"
+	"strconv"
 
+	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/metrics"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -103,3 +107,19 @@ func lump(graph []model.Real, mean float64, p *period) float64 {
 
 // countersApart is the seconds between two readings of most counters. Shorter steps repeat one reading.
 const countersApart = 10
+
+// Rises says in sentences by how much the calls or errors of all statements have risen, if they have. That needs no
+// performance_schema, and blames no statement.
+func (r *Report) Rises() (sentences []string) {
+	for i := range r.Rows {
+		row := &r.Rows[i]
+		what := map[metrics.Metric]string{metrics.Questions: "Queries", metrics.Failed: "Failed statements"}[row.Metric]
+		if row.Kind != Rate || what == "" || !row.Worse() {
+			continue
+		}
+		figure := func(u topsql.Usage) string { return strconv.FormatFloat(math.Round(u.Rate()*10)/10, 'f', -1, 64) }
+		sentences = append(sentences, fmt.Sprintf("%s on %s rose from %s to %s a second.",
+			what, cmp.Or(humanize.And(row.Nodes), "all nodes"), figure(row.Before), figure(row.After)))
+	}
+	return sentences
+}

@@ -39,6 +39,12 @@ func (r *Redactor) User(name string) string {
 	return p
 }
 
+// LooksLikePseudonym reports whether a name has the form of an account's pseudonym.
+func LooksLikePseudonym(name string) bool {
+	rest, is := strings.CutPrefix(name, "user-")
+	return is && len(rest) == pseudonymLength
+}
+
 // Original returns the account that a pseudonym stands for, if it has learned that. Any other name stays as it is.
 func (r *Redactor) Original(pseudonym string) string {
 	for name, p := range r.users {

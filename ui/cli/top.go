@@ -99,7 +99,11 @@ func rank(
 		return nil, err
 	}
 	if past && !o.slowLog {
-		if r, err := rankHistory(ctx, t.Recording, o, time.Now()); r != nil || err != nil {
+		r, err := rankHistory(ctx, t.Recording, o, time.Now())
+		if r != nil {
+			nameAccounts(ctx, sessions, t, r)
+		}
+		if r != nil || err != nil {
 			return r, err
 		}
 	}

@@ -36,10 +36,12 @@ type Env struct {
 	// PastTop returns the statement costs just before Snap. It is nil unless rewound.
 	PastTop func() *topsql.Top
 	// Kept yields the remembered snapshots between two times, both excluded, oldest first.
-	Kept    func(after, before time.Time) iter.Seq[*model.Snapshot]
-	Privacy bool
-	private *privacy.Redactor // nil before the first snapshot
-	learned *model.Snapshot   // the last snapshot the redactor saw
+	Kept func(after, before time.Time) iter.Seq[*model.Snapshot]
+	// HasRemedy is true while the key a of the panes leads to the action for the verdict.
+	HasRemedy bool
+	Privacy   bool
+	private   *privacy.Redactor // nil before the first snapshot
+	learned   *model.Snapshot   // the last snapshot the redactor saw
 	// Files holds the option files last read from each node's host. WhyNoFiles is set if they cannot be read.
 	Files      map[string]*inventory.NodeOptions
 	WhyNoFiles string

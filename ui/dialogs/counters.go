@@ -14,10 +14,10 @@ func LacksCounters(s *model.Snapshot) bool {
 	return slices.ContainsFunc(s.Nodes, isOff)
 }
 
-// OffersCounters reports whether the key a leads to performance_schema. A restart is no step for a troubled cluster,
-// where that key leads to the cure.
+// OffersCounters reports whether there is a key that leads to performance_schema. A restart is no step for a cluster
+// in a critical state.
 func OffersCounters(e *console.Env) bool {
-	return LacksCounters(e.Snap) && e.Snap.Headline.Level < model.LevelWarning && e.WhyNoFiles != console.IsRecording
+	return LacksCounters(e.Snap) && e.Snap.Headline.Level < model.LevelCritical && e.WhyNoFiles != console.IsRecording
 }
 
 // CountersKeys returns that key, if it is offered.

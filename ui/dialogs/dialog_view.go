@@ -92,9 +92,12 @@ func (m *DialogMode) head(e *console.Env, width int) []string {
 		return p.Lines()
 	}
 	for _, text := range a.About(e) {
-		if _, statements := a.(*killProposal); statements {
+		switch _, statements := a.(*killProposal); {
+		case statements:
 			p.Note(e.St.Accent, text)
-		} else {
+		case strings.HasPrefix(text, " "): // YAML means something else without its indentation.
+			p.Verbatim(e.Line(1).To(1), e.St.Accent, text)
+		default:
 			p.Words(e.St.Accent, text)
 		}
 	}

@@ -54,7 +54,10 @@ func (p *top) sources() []styledText {
 		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
 	if dialogs.OffersCounters(p.e) {
-		const text = "Calls, errors and short statements are not seen. Press a to have them counted."
+		text := "Calls, errors and short statements are not seen."
+		if !p.e.HasRemedy {
+			text += " Press a to have them counted."
+		}
 		out = append(out, styledText{text, p.e.St.Dim})
 	}
 	for _, n := range nothing {

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime/metrics"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -21,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/collector/verify"
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/longterm"
 	"github.com/galeratop/galeratop/ui/pager"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -102,6 +105,37 @@ func TestOldRecordingsOpenWhole(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAnOldSummaryOpensWhole(t *testing.T) {
+	unzip, err := zstd.NewReader(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unzip.Close()
+	const recording = storedDir + "/summed.gtr"
+	text, err := unzip.DecodeAll(contents(t, record.SummaryPath(recording)+"/2027-01-10.minutes.zst"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := longterm.Query{To: time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC), Step: time.Minute, Work: true, Tables: true}
+	read, err := record.History(recording).Read(t.Context(), all)
+	lines := slices.Collect(bytes.Lines(text))
+	if err != nil || len(read) == 0 || len(lines) != 3*len(read) {
+		t.Fatalf("%d minutes from %d lines, want a third: %v", len(read), len(lines), err)
+	}
+	for i, in := range read {
+		paths := slices.Concat(Lost(t, lines[3*i], in), Lost(t, lines[3*i+1], in.Work), Lost(t, lines[3*i+2], in.Tables))
+		if len(paths) > 0 {
+			t.Errorf("minute %d loses %q", i+1, paths)
+		}
+	}
+	for m := range metrics.All {
+		delete(read[1].Nodes["node1"], m.String())
+	}
+	if left := read[1].Nodes["node1"]; len(left) > 0 {
+		t.Errorf("these metrics are no longer known: %v", left)
 	}
 }
 
