@@ -73,7 +73,8 @@ func TestTheMorningIsNoChangeAgainstTheWeekBefore(t *testing.T) {
 
 func TestTopQueriesAndZLeadToTheCounters(t *testing.T) {
 	stock := cluster(3).with(func(_ uint64, n *model.Node) { n.Sample.Server.PerfSchema = model.Off })
-	watch(t, stock, console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(5).Press("5").Has("Press a").Press("Z", "Enter").Tick(1).Has("press a")
+	withActions(t, stock, console.Options{Demo: "calm"}, 80, 24, func(s *screen, _ *fakeRunner) {
+		s.Tick(5).Press("5", "a").Has("Set performance_schema to ON").Press("Esc")
+		s.Press("Z", "Enter").Tick(1).Press("a").Has("Set performance_schema to ON")
 	})
 }

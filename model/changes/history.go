@@ -33,7 +33,8 @@ func (s Span) WeeksEarlier() Span {
 func Between(ctx context.Context, source longterm.Source, before, after Span) (*Report, error) {
 	earlier, err1 := source.Read(ctx, longterm.WorkOf(before.From, before.To))
 	later, err2 := source.Read(ctx, longterm.WorkOf(after.From, after.To))
-	since, err3 := source.Read(ctx, longterm.Query{From: before.To.Add(-2 * time.Minute), To: after.To, Step: longterm.Day})
+	between := longterm.Query{From: before.To.Add(-2 * time.Minute), To: after.To, Step: longterm.Day}
+	since, err3 := source.Read(ctx, between)
 	r := compare(periodOf(earlier, before), periodOf(later, after))
 	slices.SortFunc(r.Rows, byCost)
 	for i := range r.Rows {

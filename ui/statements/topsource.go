@@ -53,9 +53,9 @@ func (p *top) sources() []styledText {
 		where := nodeList(sampled.Of[why], len(nodes))
 		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
-	if dialogs.OffersCounters(p.e) {
+	if dialogs.LacksCounters(p.e.Snap) {
 		text := "Calls, errors and short statements are not seen."
-		if !p.e.HasRemedy {
+		if dialogs.OffersCounters(p.e) && !p.e.HasRemedy {
 			text += " Press a to have them counted."
 		}
 		out = append(out, styledText{text, p.e.St.Dim})

@@ -6,11 +6,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"runtime/metrics"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/model/metrics"
 
 	"github.com/klauspost/compress/zstd"
 
