@@ -233,7 +233,7 @@ func (r *round) checkWriters() {
 			overlap = 0
 		}
 		if overlap > allowedOverlap {
-			testkit.Harm(r, "TWO WRITERS for %v until %s", overlap, time.Unix(second, 0).Format(time.TimeOnly))
+			r.Errorf("TWO WRITERS for %v until %s", overlap, time.Unix(second, 0).Format(time.TimeOnly))
 			return
 		}
 	}
