@@ -1,6 +1,7 @@
 package salvage
 
 import (
+	"iter"
 	"slices"
 	"strconv"
 
@@ -8,50 +9,73 @@ import (
 	"github.com/galeratop/galeratop/internal/lists"
 )
 
-// parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them.
-// The others are guesses, which only keep transactions together.
-func (p *Plan) parents(r *row, m *mention) (parents []*id, covered bool) {
-	targets, said := p.rules.targets(r, m)
-	for _, d := range m.ids {
-		believed := !said && p.evidence.belief(m.place, d.column) > unrelated
-		if believed || slices.Contains(targets, d.column) {
-			parents = append(parents, d)
+// parents yields the new rows to which a value may refer, and whether a rule or a foreign key has named them. The
+// others are guesses, which only keep transactions together.
+func (p *Plan) parents(r *row, m *mention) iter.Seq2[*id, bool] {
+	return func(yield func(*id, bool) bool) {
+		if targets, said := p.rules.targets(r, m); said {
+			for _, d := range m.idsIn(targets) {
+				if !yield(d, true) {
+					return
+				}
+			}
+			return
+		}
+		seen := p.evidence[m.place]
+		for d := range m.ids {
+			if seen.belief(m.place, d.column) > unrelated && !yield(d, false) {
+				return
+			}
 		}
 	}
-	return parents, said
 }
 
-// unexplained returns the new ids that equal a value, where neither a foreign key nor a rule says what the value is.
+// unexplained yields the new ids that equal a value, where neither a foreign key nor a rule says what the value is.
 // No guess has a say in that, other than to doubt a rule.
-func (p *Plan) unexplained(r *row, m *mention) []*id {
-	if m.column.automatic() || (m.column.declared && m.isWhole()) || p.rules.excuses(r, m) {
-		return nil
+func (p *Plan) unexplained(r *row, m *mention) iter.Seq[*id] {
+	return func(yield func(*id) bool) {
+		if m.column.automatic() || (m.column.declared && m.isWhole()) || p.rules.excuses(r, m) {
+			return
+		}
+		targets, _ := p.rules.targets(r, m)
+		explains := func(c *Column) bool { return m.idIn(c) != nil || p.lost.predates(m.value, c) }
+		candidates := m.ids
+		if slices.ContainsFunc(targets, explains) {
+			candidates = slices.Values(p.rivals(r, m, targets))
+		}
+		candidates(func(d *id) bool {
+			isOther := d.isAuto && !slices.Contains(targets, d.column)
+			return !isOther || p.leavesOut(d.row) || yield(d)
+		})
 	}
-	targets, _ := p.rules.targets(r, m)
-	others := slices.DeleteFunc(slices.Clone(m.ids), func(d *id) bool {
-		return !d.column.automatic() || slices.Contains(targets, d.column) || p.leavesOut(d.row)
-	})
-	explains := func(c *Column) bool { return idIn(m.ids, c) != nil || p.lost.predates(m.value, c) }
-	if !slices.ContainsFunc(targets, explains) {
-		return others
-	}
-	return slices.DeleteFunc(others, func(d *id) bool { return !p.rivals(r, m, targets, d) })
 }
 
 // predates reports whether a value can be the key of a row from before the split.
 func (s *side) predates(value string, c *Column) bool {
 	n, err := strconv.ParseInt(value, 10, 64)
-	return !c.automatic() || s.spanOf(c) == nil || (err == nil && n < s.spanOf(c).first)
+	return !c.automatic() || s.spanOf[c] == nil || (err == nil && n < s.spanOf[c].first)
 }
 
-// rivals reports whether the request has just made a row with this id, and none in the tables that the rules name. The
-// place may refer to those in most rows, and to another in this one.
-func (p *Plan) rivals(r *row, m *mention, targets []*Column, d *id) bool {
-	inRun := func(d *id) bool { return d.row.entry.run == r.entry.run }
-	settled := func(c *Column) bool { return idIn(m.ids, c) != nil && inRun(idIn(m.ids, c)) }
+// rivals returns the rows with this id that the request has just made, if it has made none in the tables that the rules
+// name. The place may refer to those in most rows, and to another in this one.
+func (p *Plan) rivals(r *row, m *mention, targets []*Column) (ids []*id) {
+	inRun := func(d *id) bool { return d != nil && d.row.entry.run == r.entry.run }
+	settled := func(c *Column) bool { return inRun(m.idIn(c)) }
 	usuallyOwn := func(c *Column) bool { return 2*p.evidence.tally(m.place, c).own >= p.evidence.written(m.place) }
-	justMade := inRun(d) && d.row.order < r.order && r.order-d.row.order <= several
-	return justMade && !slices.ContainsFunc(targets, settled) && slices.ContainsFunc(targets, usuallyOwn)
+	if slices.ContainsFunc(targets, settled) || !slices.ContainsFunc(targets, usuallyOwn) {
+		return nil
+	}
+	for _, before := range p.lost.rows[max(r.order-several, 0):r.order] {
+		for _, c := range before.table.Columns {
+			if !c.automatic() {
+				continue
+			}
+			if d := m.idIn(c); inRun(d) && d.row == before {
+				ids = append(ids, d)
+			}
+		}
+	}
+	return ids
 }
 
 // findMoves lets an id move only if every value that equals it is changed with it, or is explained otherwise.
@@ -66,13 +90,16 @@ func (p *Plan) findMoves() {
 }
 
 func (p *Plan) noteMention(r *row, m *mention) {
+	mayPin := m.written(r) && len(p.rules.renumbered) > 0
 	pin := func(d *id) {
-		if m.written(r) && p.rules.renumbers(d.column) && p.pinned[d.number] == nil {
+		if mayPin && p.pinned[d.number] == nil && p.rules.renumbered[d.column] {
 			p.pinned[d.number], p.moves[d.number] = m.column, false
 		}
 	}
-	for _, d := range p.unexplained(r, m) {
-		pin(d)
+	if mayPin {
+		for d := range p.unexplained(r, m) {
+			pin(d)
+		}
 	}
 	parents := p.numbered(r, m)
 	for _, d := range parents {
@@ -82,7 +109,7 @@ func (p *Plan) noteMention(r *row, m *mention) {
 		switch inTime := d.row.order < r.order || d.column == m.column; {
 		case m.rigid || !inTime:
 			pin(d)
-		case d.row == r && r.Before == none && p.rules.renumbers(d.column) && p.pinned[d.number] == nil:
+		case d.row == r && r.Before == none && p.rules.renumbered[d.column] && p.pinned[d.number] == nil:
 			p.moves[d.number] = true
 		}
 	}
@@ -91,9 +118,7 @@ func (p *Plan) noteMention(r *row, m *mention) {
 // numbered returns the new AUTO_INCREMENT ids for which a foreign key or a rule says that a value stands.
 func (p *Plan) numbered(r *row, m *mention) []*id {
 	targets, _ := p.rules.targets(r, m)
-	return slices.DeleteFunc(slices.Clone(m.ids), func(d *id) bool {
-		return !d.column.automatic() || !slices.Contains(targets, d.column)
-	})
+	return slices.DeleteFunc(m.idsIn(targets), func(d *id) bool { return !d.isAuto })
 }
 
 // moving returns the ids that a value stands for, if it is to change with them. There are several if the rules name
@@ -187,8 +212,12 @@ func (p *Plan) isExplained(r *row, c *Column) bool {
 func (p *Plan) clashCause(r *row, k key) (Reason, string) {
 	table := r.table.String()
 	value, _ := r.valueOf(r.last(), r.columnsOfKey(k)...)
-	for d := range p.lost.made.withValue(value) {
-		if at := p.pinned[d.number]; at != nil && d.row == r && slices.Contains(r.keysOf(r.After), k) {
+	for _, c := range r.table.Columns {
+		d := p.lost.made.find(c, value)
+		if d == nil || d.row != r {
+			continue
+		}
+		if at := p.pinned[d.number]; at != nil && slices.Contains(r.keysOf(r.After), k) {
 			return Uncovered, "a row of " + table + " needs a new id, and " + at.String() + " may have the old one"
 		}
 	}
@@ -231,7 +260,7 @@ func (p *Plan) removedParents(r *row, other *side) (removers []*row) {
 	}
 	for m := range r.mentions() {
 		targets, said := p.rules.targets(r, m)
-		for _, d := range m.gone {
+		for d := range other.removed.chain(m.gone) {
 			believed := !said && p.evidence.mayReferToOld(m.place, d.column)
 			if believed && !p.leavesOut(d.row) {
 				p.assume(ignore, m.selector(), notReference, nil)

@@ -135,15 +135,14 @@ func (s *Study) mayBeDrawn(r *row, m mention, from draw) bool {
 	if counts || isKey {
 		return false
 	}
-	isID := func(d *id) bool { return d.column.automatic() && s.evidence.belief(m.place, d.column) >= likely }
+	isID := func(c *Column) bool { return c.automatic() && s.lost.made.find(c, m.value) != nil }
 	switch {
 	case namesSerial(m.label()):
 		return true
 	case from.isQuantity():
 		return false
 	}
-	ids := slices.Collect(s.lost.made.withValue(m.value))
-	return m.column.identifies() || (m.pattern == "" && !slices.ContainsFunc(ids, isID))
+	return m.column.identifies() || (m.pattern == "" && !slices.ContainsFunc(s.evidence.parentsOf(m.place), isID))
 }
 
 // reserve is the numbers that a side has drawn from one row.

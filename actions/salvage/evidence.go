@@ -3,6 +3,7 @@ package salvage
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -24,10 +25,16 @@ const (
 type evidence map[place]*sightings
 
 type sightings struct {
-	targets []*tally
-	values  []string
-	echoes  []*Column // the other columns that had the same number, in each row
-	written int       // values
+	targets  []*tally // in the order in which they were first compared
+	byColumn map[*Column]*tally
+	parents  []*Column // the targets that are likely
+	values   []string
+	echoes   []*Column // the other columns that had the same number, in each row
+	written  int       // values
+	// numbers are the values above 0 that are not yet compared with the spans of the side. That costs as much for many
+	// as for one, so it waits until there are more than batch.
+	numbers []int64
+	batch   int
 }
 
 // tally compares the values of a place with the new ids of one column.
@@ -54,11 +61,12 @@ const (
 )
 
 func (s *sightings) of(c *Column) *tally {
-	i := slices.IndexFunc(s.targets, func(t *tally) bool { return t.column == c })
-	if i < 0 {
-		i, s.targets = len(s.targets), append(s.targets, &tally{column: c})
+	t := s.byColumn[c]
+	if t == nil {
+		t = &tally{column: c}
+		s.targets, s.byColumn[c] = append(s.targets, t), t
 	}
-	return s.targets[i]
+	return t
 }
 
 // countsUp reports whether the values begin 1, 2, 3, as in texts that somebody has numbered.
@@ -82,19 +90,17 @@ const (
 // collect counts all mentions of a side, and gives each row those of its own that are wanted.
 func (e evidence) collect(own *side, keep wanted) {
 	latest, origins := map[*Column]int64{}, map[origin]int32{}
-	var m mention // one for all, so that its lists are used again
+	var m mention // one for all, since each would be allocated
 	for _, r := range own.rows {
 		before := true
 		note := func(next mention) {
-			next.before, next.ids, next.gone = before, m.ids, m.gone
 			m = next
+			m.before = before
 			found := m.match(r)
-			if known := m.findIDs(r, found); m.written(r) {
-				counted := m
-				counted.ids = m.ids[:known]
-				e.count(own, latest, r, counted)
+			if m.written(r) {
+				e.count(own, latest, r, &m)
 			}
-			if keep == onlyRemoved || len(m.ids) == 0 {
+			if keep == onlyRemoved || isEmpty(m.ids) {
 				found.made = 0
 			}
 			if found.made != 0 || found.gone != 0 {
@@ -111,15 +117,22 @@ func (e evidence) collect(own *side, keep wanted) {
 			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
 		}
 	}
+	for _, seen := range e {
+		seen.countMisses(own.spans)
+		seen.numbers, seen.batch = nil, 0
+	}
 }
 
-func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) {
+func (e evidence) count(own *side, latest map[*Column]int64, r *row, m *mention) {
+	earlier := func(yield func(*id) bool) {
+		m.ids(func(d *id) bool { return m.existed(d) && yield(d) })
+	}
 	n, err := strconv.ParseInt(m.value, 10, 64)
-	if m.column.automatic() || (err != nil && len(m.ids) == 0) {
+	if m.column.automatic() || (err != nil && isEmpty(earlier)) {
 		return
 	}
 	if e[m.place] == nil {
-		e[m.place] = &sightings{echoes: slices.Clone(r.table.Columns)}
+		e[m.place] = &sightings{echoes: slices.Clone(r.table.Columns), byColumn: map[*Column]*tally{}}
 	}
 	seen := e[m.place]
 	seen.values, seen.written = remember(seen.values, m.value), seen.written+1
@@ -127,16 +140,31 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 		mayRefer := c.integer && !c.automatic() && c != m.column
 		return !mayRefer || c.text(r.at(r.After, c.index)) != m.value
 	})
-	for _, d := range m.ids {
+	for d := range earlier {
 		t := seen.of(d.column)
 		t.telling = t.telling || err != nil
 		t.hit(m.value, n, latest[d.column], d.row.entry.run == r.entry.run)
-	}
-	for _, given := range own.spans {
-		if n > 0 && idIn(m.ids, given.column) == nil {
-			seen.of(given.column).miss(n, given)
+		if given := own.spanOf[d.column]; given != nil && n > 0 {
+			t.addMisses([]int64{n}, given, -1) // countMisses will take it for one
 		}
 	}
+	if n > 0 {
+		seen.numbers = append(seen.numbers, n)
+	}
+	if len(seen.numbers) > seen.batch {
+		seen.countMisses(own.spans)
+	}
+}
+
+func (s *sightings) countMisses(spans []*span) {
+	if len(s.numbers) == 0 {
+		return
+	}
+	slices.Sort(s.numbers)
+	for _, given := range spans {
+		s.of(given.column).addMisses(s.numbers, given, 1)
+	}
+	s.numbers, s.batch = s.numbers[:0], len(spans)
 }
 
 func remember(values []string, value string) []string {
@@ -155,15 +183,13 @@ func (t *tally) hit(value string, n, latest int64, own bool) {
 	}
 }
 
-func (t *tally) miss(n int64, given *span) {
-	switch {
-	case n < given.first:
-		t.below++
-	case n > given.last:
-		t.beyond++
-	default:
-		t.early++
-	}
+// addMisses counts each of some sorted numbers so many times.
+func (t *tally) addMisses(sorted []int64, given *span, times int) {
+	below := sort.Search(len(sorted), func(i int) bool { return sorted[i] >= given.first })
+	upToLast := sort.Search(len(sorted), func(i int) bool { return sorted[i] > given.last })
+	t.below += times * below
+	t.early += times * (upToLast - below)
+	t.beyond += times * (len(sorted) - upToLast)
 }
 
 func (t *tally) hits() int { return t.own + t.other }
@@ -171,25 +197,43 @@ func (t *tally) hits() int { return t.own + t.other }
 func (e evidence) judge() {
 	for p, seen := range e {
 		seen.judge(p)
+		seen.noteParents()
 	}
-	echoed := map[*tally]belief{}
+	echoed := map[*sightings]place{}
 	for p, seen := range e {
-		for _, t := range seen.targets {
-			if b, known := e.echoedBelief(seen, t.column); known && e.parentsOf(p) == nil {
-				echoed[t] = b
-			}
+		if from := e.echoOf(seen); from != nil && e.parentsOf(p) == nil {
+			echoed[seen] = place{column: from}
 		}
 	}
-	for t, b := range echoed {
+	beliefs := map[*tally]belief{} // one echo may repeat another, so none is changed before all are known
+	for seen, from := range echoed {
+		for _, t := range seen.targets {
+			beliefs[t] = min(e.belief(from, t.column), likely)
+		}
+	}
+	for t, b := range beliefs {
 		t.belief = b
+	}
+	for seen := range echoed {
+		seen.noteParents()
+	}
+}
+
+func (s *sightings) noteParents() {
+	s.parents = nil
+	for _, t := range s.targets {
+		if t.belief == likely {
+			s.parents = append(s.parents, t.column)
+		}
 	}
 }
 
 // judge keeps the best explanation of a place. If it seems to refer to two tables in turn, neither is likely.
 func (s *sightings) judge(p place) {
 	var best *tally
+	countsUp := s.countsUp()
 	for _, t := range s.targets {
-		t.belief = t.judge(p, s.countsUp())
+		t.belief = t.judge(p, countsUp)
 		isGuess := t.column == p.column.parent && p.isWhole() && !p.column.declared
 		if isGuess && t.early > t.hits() {
 			p.column.parent = nil
@@ -216,15 +260,15 @@ func (t *tally) alternatesWith(other *tally) bool {
 	return t.outranks(other) && len(other.latest) >= several && t.lag > 0
 }
 
-// echoedBelief takes a place that always repeats a reference of its row for the same reference.
-func (e evidence) echoedBelief(seen *sightings, target *Column) (b belief, known bool) {
-	for _, c := range seen.echoes {
-		refers := func(t *tally) bool { return e.belief(place{column: c}, t.column) >= likely }
-		if len(seen.values) >= several && slices.ContainsFunc(seen.targets, refers) {
-			return min(e.belief(place{column: c}, target), likely), true
-		}
+// echoOf returns the reference of its row that a place always repeats, or nil. It is taken for the same reference.
+func (e evidence) echoOf(seen *sightings) *Column {
+	if len(seen.values) < several {
+		return nil
 	}
-	return unrelated, false
+	return lists.Find(seen.echoes, func(c *Column) bool {
+		isTarget := func(parent *Column) bool { return seen.byColumn[parent] != nil }
+		return slices.ContainsFunc(e.parentsOf(place{column: c}), isTarget)
+	})
 }
 
 // outranks prefers the column that explains more values, and then the one whose ids were younger: a table that grows
@@ -278,36 +322,32 @@ func (e evidence) tally(p place, target *Column) *tally {
 
 func (e evidence) written(p place) int { return cmp.Or(e[p], &sightings{}).written }
 
-func (e evidence) belief(p place, target *Column) belief {
-	known := p.column.parent != nil && p.pattern == ""
+func (e evidence) belief(p place, target *Column) belief { return e[p].belief(p, target) }
+
+// belief may be asked of nil sightings.
+func (s *sightings) belief(p place, target *Column) belief {
+	known := p.column.parent != nil && p.isWhole()
 	switch {
 	case known && p.column.parent == target:
 		return certain
-	case known || p.column.automatic():
+	case known || s == nil:
 		return unrelated
-	case e[p] != nil:
-		for _, t := range e[p].targets {
-			if t.column == target {
-				return t.belief
-			}
-		}
+	}
+	if t := s.byColumn[target]; t != nil {
+		return t.belief
 	}
 	return unrelated
 }
 
 // parentsOf returns the columns to which a place likely refers.
-func (e evidence) parentsOf(p place) (parents []*Column) {
+func (e evidence) parentsOf(p place) []*Column {
 	if p.column.parent != nil && p.isWhole() {
 		return []*Column{p.column.parent}
 	}
 	if seen := e[p]; seen != nil {
-		for _, t := range seen.targets {
-			if t.belief == likely {
-				parents = append(parents, t.column)
-			}
-		}
+		return seen.parents
 	}
-	return parents
+	return nil
 }
 
 // mayReferToOld is for a row of before the split, of which the values that were written say little.

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/db"
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 )
 
@@ -53,8 +52,8 @@ func (s *Study) TestGuesses(ctx context.Context, session *db.Session) {
 	guesses, fits := s.guesses(), map[string]Fit{}
 	ctx, cancel := context.WithTimeout(ctx, testTime)
 	defer cancel()
-	for _, g := range guesses.Keys {
-		err := session.Rows(ctx, g.query(guesses.Of[g]), 1, func(r db.Row) {
+	for _, g := range guesses {
+		err := session.Rows(ctx, g.query(), 1, func(r db.Row) {
 			fits[g.name()] = Fit{int(r.Num(0).V), int(r.Num(1).V)}
 		})
 		if db.Broken(err) {
@@ -67,24 +66,38 @@ func (s *Study) TestGuesses(ctx context.Context, session *db.Session) {
 	maps.Copy(s.Fits, fits)
 }
 
-// guesses returns those between numbers, each with lost values that would have to be old keys.
-func (s *Study) guesses() (all lists.Groups[guessed, string]) {
-	add := func(g guessed, value string) {
-		if g.column.integer && g.target.integer && !g.column.table.guessed && !g.target.table.guessed {
-			all.Add(g, value)
-			all.Of[g] = slices.Compact(all.Of[g][:min(len(all.Of[g]), sampledLost)])
+// fitTest is a guess with lost values that would have to be old keys.
+type fitTest struct {
+	guessed
+	lost []string
+}
+
+// guesses returns those between numbers.
+func (s *Study) guesses() (all []*fitTest) {
+	tests := map[place][]*fitTest{}
+	testsOf := func(at place) []*fitTest {
+		if _, known := tests[at]; !known {
+			tests[at] = fitTests(at, s.candidates(at))
+			all = append(all, tests[at]...)
+		}
+		return tests[at]
+	}
+	note := func(m mention) {
+		made, removed := s.lost.made.at(s.lost.made.first[m.value]), s.kept.removed.at(s.kept.removed.first[m.value])
+		for _, t := range testsOf(m.place) {
+			if len(t.lost) == sampledLost {
+				continue
+			}
+			value := "0"
+			if s.lost.made.findFrom(made, t.target) == nil && s.kept.removed.findFrom(removed, t.target) == nil {
+				value = m.value
+			}
+			if len(t.lost) == 0 || t.lost[len(t.lost)-1] != value {
+				t.lost = append(t.lost, value)
+			}
 		}
 	}
 	for _, r := range s.lost.rows {
-		note := func(m mention) {
-			for _, target := range s.candidates(m.place) {
-				if s.lost.made.find(target, m.value) == nil && s.kept.removed.find(target, m.value) == nil {
-					add(guessed{m.place, target}, m.value)
-				} else {
-					add(guessed{m.place, target}, "0")
-				}
-			}
-		}
 		for _, c := range r.table.Columns {
 			if c.integer && !c.automatic() && !c.declared && r.sets(c.index) {
 				r.eachMentionIn(r.After, c, note)
@@ -92,15 +105,24 @@ func (s *Study) guesses() (all lists.Groups[guessed, string]) {
 		}
 	}
 	for _, c := range s.referrersOfRemoved() {
-		for _, target := range c.named {
-			add(guessed{place{column: c}, target}, "0")
+		if at := (place{column: c}); tests[at] == nil {
+			all = append(all, fitTests(at, c.named)...)
 		}
 	}
 	return all
 }
 
+func fitTests(at place, targets []*Column) (tests []*fitTest) {
+	for _, target := range targets {
+		if at.column.integer && target.integer && !at.column.table.guessed && !target.table.guessed {
+			tests = append(tests, &fitTest{guessed: guessed{at, target}})
+		}
+	}
+	return tests
+}
+
 // query counts the values of the newest kept rows and of the lost ones, and those of them that are keys.
-func (g guessed) query(lost []string) string {
+func (g *fitTest) query() string {
 	c, kind, order := g.column, "''", ""
 	if c.kind != nil {
 		kind = quote.Name(c.kind.Name)
@@ -111,7 +133,7 @@ func (g guessed) query(lost []string) string {
 	var values strings.Builder
 	fmt.Fprintf(&values, "SELECT DISTINCT v FROM (SELECT %s v, %s k FROM %s%s LIMIT %d) s WHERE v > 0 AND k = %s",
 		quote.Name(c.Name), kind, c.table.name(), order, sampledRows, quote.Literal(g.kind))
-	for _, value := range slices.Compact(slices.Sorted(slices.Values(lost))) {
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(g.lost))) {
 		if n, _ := strconv.ParseInt(value, 10, 64); n > 0 {
 			fmt.Fprint(&values, " UNION SELECT ", n)
 		}

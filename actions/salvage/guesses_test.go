@@ -48,7 +48,7 @@ func TestEachGuessIsAskedAboutAndItsLineOverridesIt(t *testing.T) {
 			asked = asked || slices.ContainsFunc(open, func(s selector) bool { return r.key()+" = ["+r.entry(s)+"]" == line })
 		}
 		given := s.plan(t, line)
-		if again := given.Propose(false, given.rules...); reasons(again.plan(false)) != c.after {
+		if again := given.Propose(false, given.ruleList...); reasons(again.plan(false)) != c.after {
 			t.Errorf("%s is not kept:\n%s", line, written(again.Write))
 		}
 		if !asked {
@@ -71,7 +71,7 @@ func TestARenumberingThatWasDeletedComesBackOnlyAsAComment(t *testing.T) {
 	s.lost(1, "+orders 5001,0,ann", "+line 9001,5001,a")
 	s.kept(1, "+orders 5001,0,bob")
 	given := s.plan(t, `ignore.orders = ["buyer"]`)
-	again := given.Propose(false, given.rules...)
+	again := given.Propose(false, given.ruleList...)
 	text := written(again.Write)
 	if reasons(again.plan(false)) != reasons(given) || !strings.Contains(text, "\n# renumber.orders") {
 		t.Errorf("%s:\n%s", reasons(again.plan(false)), text)

@@ -1,10 +1,12 @@
 package salvage
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
 	"github.com/galeratop/galeratop/collector/writeset"
+	"github.com/galeratop/galeratop/internal/lists"
 )
 
 // match is what a row keeps of a mention that equals some ids. Rows have many, so it is a seventh of the size.
@@ -35,26 +37,70 @@ func (m *mention) match(r *row) match {
 	if m.written(r) {
 		found.gone = own.other.removed.first[m.value]
 	}
+	m.made = own.made.at(found.made)
 	return found
 }
 
-// findIDs gives a mention the ids that a match names, and returns how many of the new ones existed by then. Those come
-// first. Later ones count only within the request, which may store a child before its parent.
-func (m *mention) findIDs(r *row, found match) (known int) {
-	own := r.entry.side
-	m.ids, m.gone = m.ids[:0], slices.AppendSeq(m.gone[:0], own.other.removed.chain(found.gone))
-	for d := range own.made.chain(found.made) {
-		inRequest := d.row != r && d.row.entry.run == r.entry.run
-		ownParent := d.row == r && d.column == m.column.parent
-		switch {
-		case d.column == m.column || d.row.order < r.order:
-			m.ids = slices.Insert(m.ids, known, d)
-			known++
-		case inRequest, ownParent:
-			m.ids = append(m.ids, d)
+// existed reports whether a new id was there when the value was written.
+func (m *mention) existed(d *id) bool { return d.row.order < m.row.order || d.column == m.column }
+
+// mayMean also takes later ids, but only within the request, which may store a child before its parent.
+func (m *mention) mayMean(d *id) bool {
+	if m.existed(d) {
+		return true
+	}
+	if d.row == m.row {
+		return d.column == m.column.parent
+	}
+	return d.row.entry.run == m.row.entry.run
+}
+
+// ids yields the new ids for which the value may stand, first those that existed. There can be one for each table, so
+// a caller that knows the columns uses idsIn.
+func (m *mention) ids(yield func(*id) bool) {
+	later := m.made
+	for ; later != nil && later.row.order < m.row.order; later = later.next {
+		if !yield(later) {
+			return
 		}
 	}
-	return known
+	if own := m.idIn(m.column); own != nil && own.row.order >= m.row.order && !yield(own) {
+		return
+	}
+	lastOfRun := m.row.entry.run.last.index
+	for ; later != nil && later.row.entry.index <= lastOfRun; later = later.next {
+		if later.column != m.column && m.mayMean(later) && !yield(later) {
+			return
+		}
+	}
+}
+
+// idIn returns the one of ids that a column has, or nil.
+func (m *mention) idIn(c *Column) *id {
+	if d := m.row.entry.side.made.findFrom(m.made, c); d != nil && m.mayMean(d) {
+		return d
+	}
+	return nil
+}
+
+// idsIn returns those of ids that some columns have, in the same order.
+func (m *mention) idsIn(columns []*Column) (found []*id) {
+	for _, c := range columns {
+		if d := m.idIn(c); d != nil {
+			found = append(found, d)
+		}
+	}
+	slices.SortFunc(found, func(a, b *id) int {
+		return cmp.Or(lists.FalseFirst(m.existed(b), m.existed(a)), cmp.Compare(a.number, b.number))
+	})
+	return slices.Compact(found)
+}
+
+func isEmpty(ids iter.Seq[*id]) bool {
+	for range ids {
+		return false
+	}
+	return true
 }
 
 // mentions yields those that equal some ids. Each is valid until the next.
@@ -93,9 +139,7 @@ func (m *mention) recall(r *row, found match) {
 	}
 	m.place, m.before, m.rigid = from.place, from.before, from.rigid
 	m.start, m.end = int(found.text.from), int(found.text.to)
-	if m.findIDs(r, found); len(m.ids) > 0 {
-		m.value = m.ids[0].value
-	} else {
-		m.value = m.gone[0].value
-	}
+	own := r.entry.side
+	m.row, m.made, m.gone = r, own.made.at(found.made), found.gone
+	m.value = cmp.Or(m.made, own.other.removed.at(found.gone)).value
 }

@@ -30,8 +30,9 @@ type mention struct {
 	start, end int    // of the number in it
 	before     bool   // in the row's image before the change
 	rigid      bool   // another number cannot simply be put in its place
-	ids        []*id  // the new rows that had this value then
-	gone       []*id  // the rows with this value that the other side has removed
+	row        *row
+	made       *id   // the first of the side's new ids with this value
+	gone       int32 // the number of the first with this value that the other side has removed
 }
 
 var (
@@ -60,7 +61,7 @@ func (r *row) eachMentionIn(image image, c *Column, each func(mention)) {
 	if !c.mayRefer() || len(v.Data) == 0 {
 		return
 	}
-	m := mention{place: r.placeOf(c, image), text: c.text(v)}
+	m := mention{place: r.placeOf(c, image), row: r, text: c.text(v)}
 	const longestKey = 3072
 	if len(m.text) <= longestKey {
 		m.value, m.end = fold(m.text), len(m.text)

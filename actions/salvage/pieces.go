@@ -21,11 +21,18 @@ func (w *piece) name() int64 { return w.entries[0].Seqno }
 type link struct{ child, parent *row }
 
 // graph has for each entry those that it cannot be restored without. Entries that need each other are one piece.
-type graph [][]*entry
+type graph struct {
+	needs    [][]*entry
+	neededBy []*entry // the last that did, since the rows of a transaction mostly need the same
+}
 
 func (g graph) need(e, other *entry) {
-	if last := len(g[e.index]) - 1; e != other && (last < 0 || g[e.index][last] != other) {
-		g[e.index] = append(g[e.index], other)
+	if e == other || g.neededBy[other.index] == e {
+		return
+	}
+	g.neededBy[other.index] = e
+	if own := g.needs[e.index]; len(own) == 0 || own[len(own)-1] != other {
+		g.needs[e.index] = append(own, other)
 	}
 }
 
@@ -35,7 +42,8 @@ func (g graph) join(a, b *entry) {
 }
 
 func (p *Plan) makePieces() {
-	g, rows := make(graph, len(p.lost.entries)), p.active
+	count, rows := len(p.lost.entries), p.active
+	g := graph{make([][]*entry, count), make([]*entry, count)}
 	p.linkRuns(g)
 	p.linkCounters(g)
 	for _, r := range p.lost.rows {
@@ -47,7 +55,7 @@ func (p *Plan) makePieces() {
 	p.linkParents(g, rows)
 	p.linkUnexplained(g, rows)
 	p.linkReplacements(g, rows)
-	p.pieceOf = make([]*piece, len(g))
+	p.pieceOf = make([]*piece, count)
 	for _, entries := range g.components(p.lost.entries) {
 		p.addPiece(g, entries)
 	}
@@ -68,16 +76,15 @@ func (p *Plan) linkKeys(g graph, rows []*row) {
 	}
 }
 
-// linksOf returns the links of a change to the new rows that it refers to or alters.
-func (p *Plan) linksOf(r *row) (links []link) {
+// appendParents adds the new rows that a change refers to or alters.
+func (p *Plan) appendParents(parents []*row, r *row) []*row {
 	for m := range r.mentions() {
 		if !m.written(r) && p.moving(r, m) == nil {
 			continue
 		}
-		parents, covered := p.parents(r, m)
-		for _, d := range parents {
+		for d, covered := range p.parents(r, m) {
 			if !p.leavesOut(d.row) {
-				links = append(links, link{r, d.row})
+				parents = append(parents, d.row)
 			} else if covered || p.evidence.belief(m.place, d.column) >= likely {
 				p.hold(r.entry, Orphan, "a row of "+r.table.String()+" refers to a skipped one of "+d.column.table.String())
 			}
@@ -89,35 +96,53 @@ func (p *Plan) linksOf(r *row) (links []link) {
 	}
 	for _, k := range keys {
 		if parent := p.lost.madeKeys[k]; parent != nil {
-			links = append(links, link{r, parent})
+			parents = append(parents, parent)
 		}
 	}
-	return links
+	return parents
+}
+
+// buildersOf returns for each new row the first few later requests that build on it.
+func (p *Plan) buildersOf(rows []*row) map[*row][]*run {
+	builders := map[*row][]*run{}
+	var parents []*row
+	for _, r := range rows {
+		own := r.entry.run
+		if !own.builds {
+			continue
+		}
+		parents = p.appendParents(parents[:0], r)
+		for _, parent := range parents {
+			if own.isRequestAfter(parent.entry.run) && len(builders[parent]) < several {
+				builders[parent] = lists.AppendNew(builders[parent], own)
+			}
+		}
+	}
+	return builders
 }
 
 // linkParents joins a new row with those that refer to it. But a new author or tag is not a part of each post: a later
 // request only needs the row if it has a parent of its own, or is one of several that build on the row.
 func (p *Plan) linkParents(g graph, rows []*row) {
-	var links lists.Paged[link]
-	builders := map[*row][]*run{}
+	builders := p.buildersOf(rows)
+	assumed := make([]*Definition, len(p.lost.entries)) // the table that was last tied to each, by a guess
+	var parents []*row
 	for _, r := range rows {
-		for _, l := range p.linksOf(r) {
-			links.Add(l)
-			if own := r.entry.run; own.builds && own.isRequestAfter(l.parent.entry.run) && len(builders[l.parent]) < several {
-				builders[l.parent] = lists.AppendNew(builders[l.parent], own)
+		parents = p.appendParents(parents[:0], r)
+		isSeparate, standsAlone := p.rules.has(separate, r, nil), p.hasParentInRun(r) || p.commutes(r)
+		for _, parent := range parents {
+			own, theirs := r.entry, parent.entry
+			g.need(own, theirs)
+			later := own.run != theirs.run && own.run.isRequestAfter(theirs.run)
+			onlyNeeds := later && (standsAlone || len(builders[parent]) >= several)
+			if onlyNeeds || isSeparate {
+				continue
 			}
-		}
-	}
-	for l := range links.All {
-		later := l.child.entry.run.isRequestAfter(l.parent.entry.run)
-		shared := len(builders[l.parent]) >= several || p.hasParentInRun(l.child) || p.commutes(l.child)
-		g.need(l.child.entry, l.parent.entry)
-		if (later && shared) || p.rules.has(separate, l.child, nil) {
-			continue
-		}
-		g.need(l.parent.entry, l.child.entry)
-		if l.parent.entry.run != l.child.entry.run {
-			p.assume(separate, selector{table: l.child.table}, notRequest, l.parent.entry)
+			g.need(theirs, own)
+			if theirs.run != own.run && assumed[theirs.index] != r.table {
+				assumed[theirs.index] = r.table
+				p.assume(separate, selector{table: r.table}, notRequest, theirs)
+			}
 		}
 	}
 }
@@ -128,7 +153,7 @@ func (p *Plan) linkUnexplained(g graph, rows []*row) {
 	for _, r := range rows {
 		for m := range r.mentions() {
 			if m.written(r) {
-				for _, d := range p.unexplained(r, m) {
+				for d := range p.unexplained(r, m) {
 					g.need(r.entry, d.row.entry)
 				}
 			}
@@ -140,13 +165,13 @@ func (p *Plan) linkUnexplained(g graph, rows []*row) {
 func (g graph) components(entries []*entry) (all [][]*entry) {
 	const unseen, done = 0, -1
 	var stack []*entry
-	low := make([]int, len(g))
+	low := make([]int, len(entries))
 	var visit func(e *entry)
 	visit = func(e *entry) {
 		stack = append(stack, e)
 		height := len(stack)
 		low[e.index] = height
-		for _, other := range g[e.index] {
+		for _, other := range g.needs[e.index] {
 			if low[other.index] == unseen {
 				visit(other)
 			}
@@ -181,7 +206,7 @@ func (p *Plan) addPiece(g graph, entries []*entry) {
 	}
 	needed := map[*entry]bool{}
 	for _, e := range entries {
-		for _, other := range g[e.index] {
+		for _, other := range g.needs[e.index] {
 			theirs := p.pieceOf[other.index]
 			if theirs != w && !needed[other] {
 				needed[other], w.needs = true, append(w.needs, other)

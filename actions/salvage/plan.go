@@ -38,7 +38,9 @@ type Plan struct {
 	*Study
 	pieces []*piece // each after those that it needs
 
-	rules   Rules
+	ruleList Rules
+	rules    ruleIndex
+
 	active  []*row           // the lost rows that need a statement
 	leftOut []bool           // by the order of a lost row
 	causes  [][]*cause       // by the index of an entry, as is pieceOf
@@ -54,11 +56,9 @@ type Plan struct {
 
 // NewPlan decides. despiteGaps leaves it to the checks in the SQL to find what missing transactions have done.
 func (s *Study) NewPlan(rules Rules, despiteGaps bool) *Plan {
-	p := &Plan{
-		Study: s, rules: rules, causes: make([][]*cause, len(s.lost.entries)), known: map[cause]*cause{},
-		clashes: make([]*row, len(s.lost.rows)),
-	}
-	p.findActive()
+	p := s.draftPlan(rules)
+	p.causes, p.known = make([][]*cause, len(s.lost.entries)), map[cause]*cause{}
+	p.clashes = make([]*row, len(s.lost.rows))
 	for _, e := range s.lost.entries {
 		p.checkEntry(e)
 	}
@@ -75,6 +75,13 @@ func (s *Study) NewPlan(rules Rules, despiteGaps bool) *Plan {
 		}
 	}
 	p.makePieces()
+	return p
+}
+
+// draftPlan only knows the rules, and which rows need a statement.
+func (s *Study) draftPlan(rules Rules) *Plan {
+	p := &Plan{Study: s, ruleList: rules, rules: rules.index()}
+	p.findActive()
 	return p
 }
 

@@ -77,7 +77,7 @@ func (a *drawnApplication) trade(write func(int, ...string), names []string, req
 // fits answers as kept data would whose tables have all ids from 1 on, and whose links have used each old one.
 func (a *drawnApplication) fits() map[string]Fit {
 	fits := map[string]Fit{}
-	for _, g := range NewStudy(&a.Saved).guesses().Keys {
+	for _, g := range NewStudy(&a.Saved).guesses() {
 		values, targets := 4, a.targets[g.column.Name]
 		if g.column.table.Table == "profile" {
 			targets = []string{"member"}
@@ -104,7 +104,7 @@ func (p *Plan) pointsRight(r *row, c *Column, table string) bool {
 	if table == "" {
 		return moving == nil
 	}
-	made := slices.Collect(p.lost.made.withValue(value))
+	made := slices.Collect(p.lost.made.chain(p.lost.made.first[value]))
 	meant := made[slices.IndexFunc(made, func(d *id) bool { return d.column.table.Table == table })]
 	follows := slices.Contains(moving, meant) || (moving == nil && !p.moves[meant.number])
 	return follows && p.pieceOf[meant.row.entry.index].blamed == nil

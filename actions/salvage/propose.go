@@ -26,6 +26,8 @@ var (
 type Proposal struct {
 	*Study
 	Rules    Rules
+	index    ruleIndex
+	byTable  map[*Definition]Rules // for a rule with targets, by the table of the first
 	open     map[*rule][]selector
 	notes    map[note]string
 	growth   map[*Definition]int // in rows, on the losing side
@@ -47,17 +49,18 @@ type note struct {
 // kept, and only questions are added to them.
 func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 	p := &Proposal{Study: s, open: map[*rule][]selector{}, notes: map[note]string{}}
+	p.index, p.byTable = Rules(given).index(), map[*Definition]Rules{}
 	for _, r := range given {
 		p.rule(r.action, r.table, r.targets...).selectors = slices.Clone(r.selectors)
 	}
 	p.given = slices.Clone(p.Rules)
 	p.survey()
 	p.proposeForHotRows()
-	plan := s.NewPlan(p.Rules, true)
+	plan := s.draftPlan(p.Rules)
 	rows := plan.active
 	p.proposeReferences(plan.doubtsOf(rows))
 	for _, r := range rows {
-		if d := s.lost.idOf(r); d != nil && !p.Rules.renumbers(d.column) {
+		if d := s.lost.idOf(r); d != nil && !p.index.renumbered[d.column] {
 			p.rule(renumber, r.table, d.column)
 		}
 	}
@@ -167,21 +170,30 @@ func (p *Proposal) survey() {
 }
 
 func (p *Proposal) rule(a action, d *Definition, targets ...*Column) *rule {
-	i := slices.IndexFunc(p.Rules, func(r *rule) bool {
-		return r.action == a && (r.table == d || targets != nil) && slices.Equal(r.targets, targets)
-	})
-	if i < 0 {
-		i, p.Rules = len(p.Rules), append(p.Rules, &rule{action: a, table: d, targets: targets})
+	first := d
+	if targets != nil {
+		first = targets[0].table
 	}
-	return p.Rules[i]
+	r := lists.Find(p.byTable[first], func(r *rule) bool { return r.action == a && slices.Equal(r.targets, targets) })
+	if r == nil {
+		r = &rule{action: a, table: d, targets: targets}
+		p.Rules, p.byTable[first] = append(p.Rules, r), append(p.byTable[first], r)
+		p.index.add(r)
+	}
+	return r
 }
 
 func (p *Proposal) choose(a action, d *Definition, s selector, targets ...*Column) {
 	if len(p.given) > 0 {
 		p.ask(a, d, s, "your file does not have this", targets...)
-	} else if !s.table.guessed {
-		r := p.rule(a, d, targets...)
-		r.selectors = lists.AppendNew(r.selectors, s)
+		return
+	}
+	if s.table.guessed {
+		return
+	}
+	if r := p.rule(a, d, targets...); !slices.Contains(r.selectors, s) {
+		r.selectors = append(r.selectors, s)
+		p.index.add(r, s)
 	}
 }
 
@@ -256,7 +268,7 @@ func (p *Proposal) proposeForColumn(r *row, at place) {
 		return namesAmount(at.label()) || (relative && !at.isNumbering())
 	}
 	switch {
-	case p.Rules.has(add, r, at.column) || p.counters[at] || p.evidence.parentsOf(at) != nil:
+	case p.index.has(add, r, at.column) || p.counters[at] || p.evidence.parentsOf(at) != nil:
 	case namesStamp(at.label()) || strings.Contains(at.column.Extra, "on update"):
 		p.choose(skip, r.table, at.selector())
 	case isNumber && !namesPosition(at.label()) && counts():
@@ -300,7 +312,7 @@ func (p *Proposal) proposeToMerge(rows []*row) {
 func (p *Proposal) content(r *row) family {
 	var values []string
 	for _, c := range r.table.Columns {
-		mayDiffer := p.Rules.has(add, r, c) || p.Rules.has(skip, r, c)
+		mayDiffer := p.index.has(add, r, c) || p.index.has(skip, r, c)
 		if !c.automatic() && !mayDiffer {
 			values = append(values, string(r.at(r.After, c.index).Data))
 		}

@@ -12,16 +12,31 @@ import (
 // A line of the proposal that rewrites or excuses an id is active only if the kept data proves it, and it explains
 // every value that it covers. All else is a question: people pass the file unread.
 
-// candidates returns the keys for which the name of a place stands, or whose new ids it has had.
+// candidates returns the keys for which the name of a place stands, or whose new ids it has had. Of those that the
+// written values refute, it has only the few that a question may list: no fit could change the rank of the others.
 func (s *Study) candidates(at place) (all []*Column) {
+	var named []*Column
 	if at.isWhole() {
-		all = slices.Clone(at.column.named)
+		named = at.column.named
 	}
+	all, refuted := slices.Clone(named), 0
 	for _, t := range s.hitTallies(at) {
-		all = lists.AppendNew(all, t.column)
+		if t.refutes() {
+			refuted++
+		}
+		mayBeListed := !t.refutes() || refuted <= several || at.hasKindOf(t.column.table)
+		if mayBeListed && !slices.Contains(named, t.column) {
+			all = append(all, t.column)
+		}
 	}
 	return all
 }
+
+// hasKindOf reports whether the rows of a place say that it is about a table.
+func (at place) hasKindOf(d *Definition) bool { return strings.EqualFold(at.kind, d.Table) }
+
+// refutes reports whether a value was written that could not have been one of the column's ids.
+func (t *tally) refutes() bool { return t.early+t.beyond > 0 && t.column.automatic() }
 
 // hitTallies returns those of the AUTO_INCREMENT columns whose new ids the place has had, the best explanation first.
 func (s *Study) hitTallies(at place) []*tally {
@@ -53,8 +68,7 @@ func (s *Study) referrersOfRemoved() (all []*Column) {
 
 // refuted reports whether the place has values that cannot be keys of a column.
 func (s *Study) refuted(at place, target *Column) bool {
-	t := s.evidence.tally(at, target)
-	return s.fit(at, target).refutes() || (target.automatic() && t.early+t.beyond > 0)
+	return s.evidence.tally(at, target).refutes() || s.fit(at, target).refutes()
 }
 
 // provenTarget returns the key whose ids a place has, or nil. All kept values must be such keys, and no lost value may
@@ -127,7 +141,7 @@ func (p *Plan) doubtsOf(rows []*row) *doubts {
 	d := &doubts{needed: map[place]bool{}, rigid: map[place]bool{}}
 	for _, r := range rows {
 		for m := range r.mentions() {
-			if m.written(r) && len(p.unexplained(r, m)) > 0 {
+			if m.written(r) && !isEmpty(p.unexplained(r, m)) {
 				d.add(m.place)
 				d.needed[m.place], d.rigid[m.place] = true, d.rigid[m.place] || m.rigid
 			}
@@ -190,27 +204,30 @@ func (s *Study) figure(at place, target *Column) string {
 	return text
 }
 
-// ranked returns the tables whose new ids a place has had, those first that the kept data fits best.
-func (s *Study) ranked(at place) []*tally {
-	all := s.hitTallies(at)
-	slices.SortStableFunc(all, func(a, b *tally) int { return s.compareFits(at, a, b) })
+// rankedTally is a table whose new ids a place has had.
+type rankedTally struct {
+	*tally
+	share float64 // of the kept values that are its keys; 0 if it is refuted
+	named bool
+}
+
+// ranked returns them all, those first that the kept data fits best.
+func (s *Study) ranked(at place) []rankedTally {
+	hit, named := s.hitTallies(at), s.namedTarget(at)
+	all := make([]rankedTally, len(hit))
+	for i, t := range hit {
+		all[i] = rankedTally{tally: t, named: t.column == named || at.hasKindOf(t.column.table)}
+		if !s.refuted(at, t.column) {
+			fit := s.fit(at, t.column)
+			all[i].share = float64(fit.Found+1) / float64(fit.Values+1)
+		}
+	}
+	slices.SortStableFunc(all, compareFits)
 	return all
 }
 
-func (s *Study) compareFits(at place, a, b *tally) int {
-	share := func(t *tally) float64 {
-		if fit := s.fit(at, t.column); !s.refuted(at, t.column) {
-			return float64(fit.Found+1) / float64(fit.Values+1)
-		}
-		return 0
-	}
-	named := func(t *tally) int {
-		if s.namedTarget(at) == t.column || strings.EqualFold(at.kind, t.column.table.Table) {
-			return 1
-		}
-		return 0
-	}
-	return cmp.Or(cmp.Compare(share(b), share(a)), named(b)-named(a), compareTallies(a, b))
+func compareFits(a, b rankedTally) int {
+	return cmp.Or(cmp.Compare(b.share, a.share), lists.FalseFirst(b.named, a.named), compareTallies(a.tally, b.tally))
 }
 
 func (s *Study) listCandidates(at place) string {
@@ -230,8 +247,8 @@ func (p *Proposal) askAboutTargets(at place) bool {
 	plausible := false
 	for _, t := range all {
 		key := t.column
-		equal := p.compareFits(at, t, all[0]) == 0 && key.table.Schema == all[0].column.table.Schema
-		if equal && !p.refuted(at, key) && !key.table.guessed {
+		equal := compareFits(t, all[0]) == 0 && key.table.Schema == all[0].column.table.Schema
+		if equal && t.share > 0 && !key.table.guessed {
 			targets = append(targets, key)
 			plausible = plausible || t.belief >= likely || p.namedTarget(at) == key || at.names(key.table)
 		}

@@ -269,7 +269,7 @@ func (p *replay) fresh(twins []*id) string {
 	top, highest := int64(0), make([]string, len(twins))
 	for i, d := range twins {
 		for _, side := range []*side{p.lost, p.kept} {
-			if given := side.spanOf(d.column); given != nil {
+			if given := side.spanOf[d.column]; given != nil {
 				top = max(top, given.last)
 			}
 		}
@@ -285,7 +285,7 @@ func (p *replay) fresh(twins []*id) string {
 // no file with other rules has renumbered a row to which this one refers by its old id.
 func (p *replay) checkParents(r *row) {
 	for m := range r.mentions() {
-		for _, d := range slices.Concat(p.numbered(r, m), p.unexplained(r, m)) {
+		for _, d := range slices.AppendSeq(p.numbered(r, m), p.unexplained(r, m)) {
 			if !p.moves[d.number] && p.pieceOf[d.row.entry.index] != p.piece {
 				p.checkOnce("NOT EXISTS (SELECT 1"+p.mapping(d)+")", "a row that it refers to has a new id: use the same rules")
 			}

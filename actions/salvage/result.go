@@ -143,7 +143,7 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 		lines = append(lines, r.path("rules.toml")+" has "+humanize.Count(r.Proposal.questions(), "open question")+
 			". Each answer may bring more back.")
 	}
-	if caches := r.Plan.rules.skippedCaches(); caches != nil && restored > 0 {
+	if caches := r.Plan.ruleList.skippedCaches(); caches != nil && restored > 0 {
 		lines = append(lines,
 			"After the restore, empty the application's cache: "+humanize.Some(caches)+" may have old data.")
 	}

@@ -221,26 +221,52 @@ func (s *selector) hasMention(r *row, m *mention) bool {
 	return found && !midWord && strings.HasPrefix(m.text[m.end:], after)
 }
 
-// has reports whether a rule chooses a column of a row, or with nil the whole row.
-func (rules Rules) has(a action, r *row, c *Column) bool {
-	for _, rule := range rules {
-		if rule.table != r.table || rule.action != a {
-			continue
-		}
-		for i := range rule.selectors {
-			if s := &rule.selectors[i]; s.column == c && s.pattern == "" && s.hasRow(r) {
-				return true
-			}
+// ruleIndex finds the rules for a row, whatever the number of tables.
+type ruleIndex struct {
+	entries    map[*Definition][]ruleEntry // by the table whose values they choose
+	renumbered map[*Column]bool
+}
+
+// ruleEntry is one selector of a rule.
+type ruleEntry struct {
+	rule *rule
+	selector
+}
+
+func (rules Rules) index() ruleIndex {
+	index := ruleIndex{map[*Definition][]ruleEntry{}, map[*Column]bool{}}
+	for _, r := range rules {
+		index.add(r, r.selectors...)
+	}
+	return index
+}
+
+func (rules ruleIndex) add(r *rule, selectors ...selector) {
+	for _, s := range selectors {
+		rules.entries[s.table] = append(rules.entries[s.table], ruleEntry{r, s})
+	}
+	if r.action == renumber {
+		for _, c := range r.targets {
+			rules.renumbered[c] = true
 		}
 	}
-	return false
+}
+
+// has reports whether a rule chooses a column of a row, or with nil the whole row.
+func (rules ruleIndex) has(a action, r *row, c *Column) bool {
+	return slices.ContainsFunc(rules.entries[r.table], func(e ruleEntry) bool {
+		return e.column == c && e.rule.action == a && e.pattern == "" && e.hasRow(r)
+	})
 }
 
 // targets returns the columns to which a foreign key or the rules say that a value refers; none if it is ignored. A key
 // that is itself a reference is followed.
-func (rules Rules) targets(r *row, m *mention) (targets []*Column, said bool) {
+func (rules ruleIndex) targets(r *row, m *mention) (targets []*Column, said bool) {
 	targets, said = rules.directTargets(r, m)
 	for i := 0; i < len(targets); i++ {
+		if targets[i].automatic() {
+			continue
+		}
 		further, _ := rules.ofColumn(targets[i])
 		for _, c := range further {
 			targets = lists.AppendNew(targets, c)
@@ -250,42 +276,33 @@ func (rules Rules) targets(r *row, m *mention) (targets []*Column, said bool) {
 }
 
 // ofColumn is directTargets for all values of a column.
-func (rules Rules) ofColumn(c *Column) (targets []*Column, said bool) {
+func (rules ruleIndex) ofColumn(c *Column) (targets []*Column, said bool) {
 	return rules.directTargets(&row{table: c.table}, &mention{place: place{column: c}})
 }
 
-func (rules Rules) directTargets(r *row, m *mention) (targets []*Column, said bool) {
+func (rules ruleIndex) directTargets(r *row, m *mention) (targets []*Column, said bool) {
 	switch {
 	case m.column.declared && m.pattern == "":
 		return []*Column{m.column.parent}, true
 	case m.column.automatic():
 		return []*Column{m.column}, true
 	}
-	for _, rule := range rules {
-		for i := 0; rule.action.namesPlaces() && i < len(rule.selectors); i++ {
-			if rule.selectors[i].hasMention(r, m) {
-				targets = append(targets, rule.targets...)
-			}
+	for _, e := range rules.entries[r.table] {
+		if e.rule.action.namesPlaces() && e.hasMention(r, m) {
+			targets = append(targets, e.rule.targets...)
 		}
 	}
 	return targets, targets != nil || rules.excuses(r, m)
 }
 
 // excuses reports whether a rule says that a value is no id.
-func (rules Rules) excuses(r *row, m *mention) bool {
-	for _, rule := range rules {
-		says := func(s selector) bool {
-			return s.column == m.column && (s.pattern == "" && s.hasRow(r) || s.hasMention(r, m))
+func (rules ruleIndex) excuses(r *row, m *mention) bool {
+	return slices.ContainsFunc(rules.entries[r.table], func(e ruleEntry) bool {
+		if e.column != m.column || (e.rule.action != add && e.rule.action != ignore) {
+			return false
 		}
-		if (rule.action == add || rule.action == ignore) && slices.ContainsFunc(rule.selectors, says) {
-			return true
-		}
-	}
-	return false
-}
-
-func (rules Rules) renumbers(c *Column) bool {
-	return slices.ContainsFunc(rules, func(r *rule) bool { return r.action == renumber && slices.Contains(r.targets, c) })
+		return (e.pattern == "" && e.hasRow(r)) || e.hasMention(r, m)
+	})
 }
 
 // unmatched returns the entries with a condition or a pattern that no lost row meets, as they stand in the file.
@@ -294,7 +311,7 @@ func (p *Plan) unmatched() (texts []string) {
 	for _, r := range p.lost.rows {
 		rows.Add(r.table, r)
 	}
-	for _, rule := range p.rules {
+	for _, rule := range p.ruleList {
 		for _, s := range rule.selectors {
 			if (s.where != nil || s.pattern != "") && !slices.ContainsFunc(rows.Of[s.table], s.matches) {
 				texts = append(texts, rule.key()+" = "+rule.entry(s))

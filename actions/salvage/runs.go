@@ -11,6 +11,7 @@ import (
 // run is what one connection did in one go: a request to the application, as far as that can be told.
 type run struct {
 	first, last *entry
+	explicit    bool // its first transaction has several statements
 	builds      bool // it has a new row, and another that refers to it
 }
 
@@ -27,7 +28,7 @@ const (
 func findRuns(entries []*entry) {
 	var clients lists.Groups[writeset.Client, *entry]
 	for _, e := range entries {
-		e.run = &run{first: e, last: e}
+		e.run = &run{first: e, last: e, explicit: e.isExplicit()}
 		if len(e.Statements) == 0 && !e.Local {
 			clients.Add(e.Client, e)
 		}
@@ -105,6 +106,5 @@ func (e *entry) isExplicit() bool {
 // isRequestAfter reports whether the run looks like a request of its own, begun when the other had ended. The
 // statements of one request that a pool spreads over its connections do not.
 func (r *run) isRequestAfter(other *run) bool {
-	several := r.first != r.last || r.first.isExplicit()
-	return several && r.first.index > other.last.index
+	return r.first.index > other.last.index && (r.first != r.last || r.explicit)
 }

@@ -1,9 +1,9 @@
 package salvage
 
 import (
+	"cmp"
 	"iter"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 
@@ -21,6 +21,7 @@ type side struct {
 	madeKeys      []*row // by key
 	removedKeys   map[key]*row
 	spans         []*span
+	spanOf        map[*Column]*span
 	numbers       *keyNumbers
 
 	// Each row has its stretch of these.
@@ -120,7 +121,7 @@ func (s *side) addKeys(r *row, in image) stretch {
 
 // noteChanges finds what the side has made and removed. All keys must have been given out.
 func (s *side) noteChanges() {
-	s.madeKeys, s.removedKeys = perKey[*row](s), map[key]*row{}
+	s.madeKeys, s.removedKeys, s.spanOf = perKey[*row](s), map[key]*row{}, map[*Column]*span{}
 	for _, r := range s.rows {
 		s.noteKeys(r)
 		s.noteIDs(r)
@@ -171,36 +172,59 @@ type id struct {
 	next   *id   // in its set, with the same value in another column
 	number int32 // in its set, from 1: a match has 0 for none
 	taken  bool  // the kept side has made it too
+	isAuto bool  // its column is automatic
 }
 
-// idSet has the ids of all tables.
+// idSet has the ids of all tables. Those with one value form a chain, in the order of their rows.
 type idSet struct {
 	all   []*id
 	first map[string]int32 // the number of the first id with each value
+	// far has the ids beyond the start of their chain: small tables all have the same ones. Under no column it has the
+	// last. An entry for every id would add a tenth to the memory of a plan.
+	far map[columnValue]*id
 }
 
+type columnValue struct {
+	column *Column
+	value  string
+}
+
+// chainStart is how many ids of a chain are searched one by one.
+const chainStart = 4
+
 func (s *idSet) add(c *Column, value string, r *row) {
-	d := &id{column: c, value: value, row: r, number: small(len(s.all)) + 1}
+	d := &id{column: c, value: value, row: r, number: small(len(s.all)) + 1, isAuto: c.automatic()}
 	s.all = append(s.all, d)
 	if s.first == nil {
-		s.first = map[string]int32{}
+		s.first, s.far = map[string]int32{}, map[columnValue]*id{}
 	}
-	for earlier := range s.withValue(value) {
-		if earlier.next == nil {
-			earlier.next = d
-			return
-		}
+	if s.first[value] == 0 {
+		s.first[value] = d.number
+		return
 	}
-	s.first[value] = d.number
+	last, length := s.all[s.first[value]-1], 1
+	for last.next != nil && length < chainStart {
+		last, length = last.next, length+1
+	}
+	if length == chainStart {
+		last = cmp.Or(s.far[columnValue{nil, value}], last)
+		s.far[columnValue{nil, value}], s.far[columnValue{c, value}] = d, d
+	}
+	last.next = d
+}
+
+// at returns nil for the number 0.
+func (s *idSet) at(number int32) *id {
+	if number == 0 {
+		return nil
+	}
+	return s.all[number-1]
 }
 
 // chain yields the id with a number, and the later ones with its value.
 func (s *idSet) chain(number int32) iter.Seq[*id] {
 	return func(yield func(*id) bool) {
-		if number == 0 {
-			return
-		}
-		for d := s.all[number-1]; d != nil; d = d.next {
+		for d := s.at(number); d != nil; d = d.next {
 			if !yield(d) {
 				return
 			}
@@ -208,23 +232,18 @@ func (s *idSet) chain(number int32) iter.Seq[*id] {
 	}
 }
 
-func (s *idSet) withValue(value string) iter.Seq[*id] { return s.chain(s.first[value]) }
-
 // find returns nil if the column has no such id.
-func (s *idSet) find(c *Column, value string) *id {
-	for d := range s.withValue(value) {
-		if d.column == c {
-			return d
-		}
-	}
-	return nil
-}
+func (s *idSet) find(c *Column, value string) *id { return s.findFrom(s.at(s.first[value]), c) }
 
-func idIn(ids []*id, c *Column) *id {
-	if i := slices.IndexFunc(ids, func(d *id) bool { return d.column == c }); i >= 0 {
-		return ids[i]
+// findFrom searches the chain that begins with an id, which may be nil.
+func (s *idSet) findFrom(d *id, c *Column) *id {
+	for searched := 1; d != nil && d.column != c; searched++ {
+		if searched == chainStart {
+			return s.far[columnValue{c, d.value}]
+		}
+		d = d.next
 	}
-	return nil
+	return d
 }
 
 // span is the range of the numbers that a side has given out in one column.
@@ -238,16 +257,10 @@ func (s *side) widen(c *Column, value string) {
 	if err != nil {
 		return
 	}
-	if s.spanOf(c) == nil {
-		s.spans = append(s.spans, &span{c, math.MaxInt64, math.MinInt64})
+	given := s.spanOf[c]
+	if given == nil {
+		given = &span{c, n, n}
+		s.spans, s.spanOf[c] = append(s.spans, given), given
 	}
-	given := s.spanOf(c)
 	given.first, given.last = min(given.first, n), max(given.last, n)
-}
-
-func (s *side) spanOf(c *Column) *span {
-	if i := slices.IndexFunc(s.spans, func(given *span) bool { return given.column == c }); i >= 0 {
-		return s.spans[i]
-	}
-	return nil
 }

@@ -132,8 +132,11 @@ func (s *Study) findPassing() {
 func (r *row) referredKeys() []key {
 	keys := r.parentKeys()
 	for m := range r.mentions() {
-		for _, d := range m.ids {
-			if d.column != m.column && !m.column.automatic() {
+		if m.column.automatic() {
+			continue
+		}
+		for d := range m.ids {
+			if d.column != m.column {
 				keys = append(keys, d.row.keys()...)
 			}
 		}
@@ -165,9 +168,12 @@ func (s *Study) noteStatements(t *writeset.Transaction) {
 
 func (s *Study) hasParentInRun(r *row) bool {
 	for m := range r.mentions() {
-		for _, d := range m.ids {
-			inRun := d.row != r && d.row.entry.run == r.entry.run && d.column != m.column
-			if inRun && s.evidence.belief(m.place, d.column) >= likely {
+		for _, c := range s.evidence.parentsOf(m.place) {
+			d := m.idIn(c)
+			if d == nil || d.row == r || c == m.column {
+				continue
+			}
+			if d.row.entry.run == r.entry.run {
 				return true
 			}
 		}
