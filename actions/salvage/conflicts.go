@@ -45,7 +45,7 @@ func (p *Plan) unexplained(r *row, m *mention) iter.Seq[*id] {
 		}
 		candidates(func(d *id) bool {
 			isOther := d.isAuto && !slices.Contains(targets, d.column)
-			return !isOther || p.leavesOut(d.row) || yield(d)
+			return !isOther || p.leftOut[d.order] || yield(d)
 		})
 	}
 }

@@ -49,6 +49,7 @@ type Column struct {
 
 	table    *Definition
 	index    int
+	slot     int // numbers the columns that have new ids, from 1, so that a list can do the work of a map
 	class    writeset.Class
 	integer  bool
 	parent   *Column   // what it refers to, by a foreign key or by its name

@@ -25,12 +25,12 @@ const (
 type evidence map[place]*sightings
 
 type sightings struct {
-	targets  []*tally // in the order in which they were first compared
-	byColumn map[*Column]*tally
-	parents  []*Column // the targets that are likely
-	values   []string
-	echoes   []*Column // the other columns that had the same number, in each row
-	written  int       // values
+	targets []*tally  // in the order in which they were first compared
+	bySlot  []*tally  // the same, by Column.slot
+	parents []*Column // the targets that are likely
+	values  []string
+	echoes  []*Column // the other columns that had the same number, in each row
+	written int       // values
 	// numbers are the values above 0 that are not yet compared with the spans of the side. That costs as much for many
 	// as for one, so it waits until there are more than batch.
 	numbers []int64
@@ -40,16 +40,16 @@ type sightings struct {
 // tally compares the values of a place with the new ids of one column.
 type tally struct {
 	column    *Column
-	own       int      // ids that the same run had made
-	other     int      // ids that another run had made
-	early     int      // among the new ids by size, but not yet made: no client could have known them
-	beyond    int      // higher than all
-	below     int      // lower than all: old ids, perhaps
-	latest    []string // own ids that were the column's latest
-	lag       int64    // by how much all were behind the latest
-	ownValues []string
-	values    []string
-	telling   bool // one was too large to be an id by chance, or was no number
+	own       int     // ids that the same run had made
+	other     int     // ids that another run had made
+	early     int     // among the new ids by size, but not yet made: no client could have known them
+	beyond    int     // higher than all
+	below     int     // lower than all: old ids, perhaps
+	latest    []int32 // own ids that were the column's latest
+	lag       int64   // by how much all were behind the latest
+	ownValues []int32
+	values    []int32 // by side.numberOfValue, as are latest and ownValues
+	telling   bool    // one was too large to be an id by chance, or was no number
 	belief    belief
 }
 
@@ -61,12 +61,21 @@ const (
 )
 
 func (s *sightings) of(c *Column) *tally {
-	t := s.byColumn[c]
-	if t == nil {
-		t = &tally{column: c}
-		s.targets, s.byColumn[c] = append(s.targets, t), t
+	if t := s.find(c); t != nil {
+		return t
 	}
+	t := &tally{column: c}
+	s.bySlot = append(s.bySlot, make([]*tally, max(c.slot+1-len(s.bySlot), 0))...)
+	s.targets, s.bySlot[c.slot] = append(s.targets, t), t
 	return t
+}
+
+// find returns nil if no value was compared with the column, also for nil sightings.
+func (s *sightings) find(c *Column) *tally {
+	if s == nil || c.slot >= len(s.bySlot) {
+		return nil
+	}
+	return s.bySlot[c.slot]
 }
 
 // countsUp reports whether the values begin 1, 2, 3, as in texts that somebody has numbered.
@@ -89,7 +98,7 @@ const (
 
 // collect counts all mentions of a side, and gives each row those of its own that are wanted.
 func (e evidence) collect(own *side, keep wanted) {
-	latest, origins := map[*Column]int64{}, map[origin]int32{}
+	latest, origins := make([]int64, own.numbers.slots+1), map[origin]int32{}
 	var m mention // one for all, since each would be allocated
 	for _, r := range own.rows {
 		before := true
@@ -114,7 +123,7 @@ func (e evidence) collect(own *side, keep wanted) {
 		r.eachMention(r.After, note)
 		r.matches.to = small(own.matches.Len())
 		if d := own.idOf(r); d != nil {
-			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
+			latest[d.column.slot], _ = strconv.ParseInt(d.value, 10, 64)
 		}
 	}
 	for _, seen := range e {
@@ -123,7 +132,7 @@ func (e evidence) collect(own *side, keep wanted) {
 	}
 }
 
-func (e evidence) count(own *side, latest map[*Column]int64, r *row, m *mention) {
+func (e evidence) count(own *side, latest []int64, r *row, m *mention) {
 	earlier := func(yield func(*id) bool) {
 		m.ids(func(d *id) bool { return m.existed(d) && yield(d) })
 	}
@@ -132,7 +141,7 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m *mention)
 		return
 	}
 	if e[m.place] == nil {
-		e[m.place] = &sightings{echoes: slices.Clone(r.table.Columns), byColumn: map[*Column]*tally{}}
+		e[m.place] = &sightings{echoes: slices.Clone(r.table.Columns)}
 	}
 	seen := e[m.place]
 	seen.values, seen.written = remember(seen.values, m.value), seen.written+1
@@ -140,12 +149,18 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m *mention)
 		mayRefer := c.integer && !c.automatic() && c != m.column
 		return !mayRefer || c.text(r.at(r.After, c.index)) != m.value
 	})
+	value := own.numberOfValue(m.made)
 	for d := range earlier {
 		t := seen.of(d.column)
 		t.telling = t.telling || err != nil
-		t.hit(m.value, n, latest[d.column], d.row.entry.run == r.entry.run)
-		if given := own.spanOf[d.column]; given != nil && n > 0 {
-			t.addMisses([]int64{n}, given, -1) // countMisses will take it for one
+		t.hit(value, n, latest[d.column.slot], d.entry.run == r.entry.run)
+		// countMisses will count this number too, so that is taken back.
+		switch {
+		case n <= 0:
+		case err == nil:
+			t.early--
+		case own.spanOf[d.column] != nil: // it is too large for an int64
+			t.addMisses([]int64{n}, own.spanOf[d.column], -1)
 		}
 	}
 	if n > 0 {
@@ -154,6 +169,17 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m *mention)
 	if len(seen.numbers) > seen.batch {
 		seen.countMisses(own.spans)
 	}
+}
+
+// numberOfValue takes the first id of a chain, or nil. A value has the same number on both sides, and no other has it.
+func (s *side) numberOfValue(first *id) int32 {
+	if first == nil {
+		return 0
+	}
+	if s.isLost {
+		return first.number
+	}
+	return cmp.Or(s.other.made.first[first.value], -first.number)
 }
 
 func (s *sightings) countMisses(spans []*span) {
@@ -167,11 +193,11 @@ func (s *sightings) countMisses(spans []*span) {
 	s.numbers, s.batch = s.numbers[:0], len(spans)
 }
 
-func remember(values []string, value string) []string {
+func remember[T comparable](values []T, value T) []T {
 	return lists.AppendNew(values[:min(len(values), many)], value)
 }
 
-func (t *tally) hit(value string, n, latest int64, own bool) {
+func (t *tally) hit(value int32, n, latest int64, own bool) {
 	t.values, t.telling, t.lag = remember(t.values, value), t.telling || n >= large, t.lag+max(latest-n, 0)
 	if !own {
 		t.other++
@@ -266,7 +292,7 @@ func (e evidence) echoOf(seen *sightings) *Column {
 		return nil
 	}
 	return lists.Find(seen.echoes, func(c *Column) bool {
-		isTarget := func(parent *Column) bool { return seen.byColumn[parent] != nil }
+		isTarget := func(parent *Column) bool { return seen.find(parent) != nil }
 		return slices.ContainsFunc(e.parentsOf(place{column: c}), isTarget)
 	})
 }
@@ -314,10 +340,10 @@ func (t *tally) isSupported(p place) bool {
 
 // tally returns an empty one if no value of the place was compared with the column.
 func (e evidence) tally(p place, target *Column) *tally {
-	if e[p] == nil {
-		return &tally{column: target}
+	if t := e[p].find(target); t != nil {
+		return t
 	}
-	return e[p].of(target)
+	return &tally{column: target}
 }
 
 func (e evidence) written(p place) int { return cmp.Or(e[p], &sightings{}).written }
@@ -330,10 +356,10 @@ func (s *sightings) belief(p place, target *Column) belief {
 	switch {
 	case known && p.column.parent == target:
 		return certain
-	case known || s == nil:
+	case known:
 		return unrelated
 	}
-	if t := s.byColumn[target]; t != nil {
+	if t := s.find(target); t != nil {
 		return t.belief
 	}
 	return unrelated
@@ -361,7 +387,7 @@ func (e evidence) mayReferToOld(p place, target *Column) bool {
 	if isOwn || !p.isWhole() || p.isQuantity() {
 		return false
 	}
-	if seen := e[p]; seen != nil && seen.of(target).early > 0 {
+	if t := e[p].find(target); t != nil && t.early > 0 {
 		return false
 	}
 	isFlag := strings.HasPrefix(c.Type, "tinyint") && c.Type != target.Type

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/quote"
 )
 
@@ -49,15 +50,21 @@ const (
 
 // TestGuesses asks the kept data about each guess that the proposal will need. What is not answered stays untested.
 func (s *Study) TestGuesses(ctx context.Context, session *db.Session) {
-	guesses, fits := s.guesses(), map[string]Fit{}
+	batches, fits := batchesOf(s.guesses()), map[string]Fit{}
 	ctx, cancel := context.WithTimeout(ctx, testTime)
 	defer cancel()
-	for _, g := range guesses {
-		err := session.Rows(ctx, g.query(), 1, func(r db.Row) {
-			fits[g.name()] = Fit{int(r.Num(0).V), int(r.Num(1).V)}
+	for i := 0; i < len(batches); i++ {
+		batch := batches[i]
+		err := session.Rows(ctx, fitQuery(batch), 1, func(r db.Row) {
+			for k, g := range batch {
+				fits[g.name()] = Fit{int(r.Num(0).V), int(r.Num(1 + k).V)}
+			}
 		})
 		if db.Broken(err) {
 			break
+		}
+		if err != nil && len(batch) > 1 { // the account may be denied only one of the tables
+			batches = slices.AppendSeq(batches, slices.Chunk(batch, 1))
 		}
 	}
 	if s.Fits == nil {
@@ -121,8 +128,26 @@ func fitTests(at place, targets []*Column) (tests []*fitTest) {
 	return tests
 }
 
-// query counts the values of the newest kept rows and of the lost ones, and those of them that are keys.
-func (g *fitTest) query() string {
+// batchesOf puts together the tests that look up the same values.
+func batchesOf(tests []*fitTest) (batches [][]*fitTest) {
+	const most = 16
+	type sample struct {
+		place
+		lost string
+	}
+	var alike lists.Groups[sample, *fitTest]
+	for _, t := range tests {
+		alike.Add(sample{t.place, strings.Join(t.lost, ",")}, t)
+	}
+	for _, key := range alike.Keys {
+		batches = slices.AppendSeq(batches, slices.Chunk(alike.Of[key], most))
+	}
+	return batches
+}
+
+// fitQuery counts the values of the newest kept rows and of the lost ones, and for each test those that are keys.
+func fitQuery(batch []*fitTest) string {
+	g := batch[0]
 	c, kind, order := g.column, "''", ""
 	if c.kind != nil {
 		kind = quote.Name(c.kind.Name)
@@ -138,6 +163,10 @@ func (g *fitTest) query() string {
 			fmt.Fprint(&values, " UNION SELECT ", n)
 		}
 	}
-	return fmt.Sprintf("SELECT COUNT(*), SUM(EXISTS (SELECT 1 FROM %s p WHERE p.%s = d.v)) FROM (%s) d",
-		g.target.table.name(), quote.Name(g.target.Name), &values)
+	sums := make([]string, len(batch))
+	for i, t := range batch {
+		sums[i] = fmt.Sprintf("SUM(EXISTS (SELECT 1 FROM %s p WHERE p.%s = d.v))",
+			t.target.table.name(), quote.Name(t.target.Name))
+	}
+	return fmt.Sprintf("SELECT COUNT(*), %s FROM (%s) d", strings.Join(sums, ", "), &values)
 }

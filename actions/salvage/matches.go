@@ -42,7 +42,7 @@ func (m *mention) match(r *row) match {
 }
 
 // existed reports whether a new id was there when the value was written.
-func (m *mention) existed(d *id) bool { return d.row.order < m.row.order || d.column == m.column }
+func (m *mention) existed(d *id) bool { return int(d.order) < m.row.order || d.column == m.column }
 
 // mayMean also takes later ids, but only within the request, which may store a child before its parent.
 func (m *mention) mayMean(d *id) bool {
@@ -52,24 +52,23 @@ func (m *mention) mayMean(d *id) bool {
 	if d.row == m.row {
 		return d.column == m.column.parent
 	}
-	return d.row.entry.run == m.row.entry.run
+	return d.entry.run == m.row.entry.run
 }
 
 // ids yields the new ids for which the value may stand, first those that existed. There can be one for each table, so
 // a caller that knows the columns uses idsIn.
 func (m *mention) ids(yield func(*id) bool) {
-	later := m.made
-	for ; later != nil && later.row.order < m.row.order; later = later.next {
-		if !yield(later) {
+	d, order, run := m.made, small(m.row.order), m.row.entry.run
+	for ; d != nil && d.order < order; d = d.next {
+		if !yield(d) {
 			return
 		}
 	}
-	if own := m.idIn(m.column); own != nil && own.row.order >= m.row.order && !yield(own) {
+	if own := m.idIn(m.column); own != nil && own.order >= order && !yield(own) {
 		return
 	}
-	lastOfRun := m.row.entry.run.last.index
-	for ; later != nil && later.row.entry.index <= lastOfRun; later = later.next {
-		if later.column != m.column && m.mayMean(later) && !yield(later) {
+	for ; d != nil && d.entry.index <= run.last.index; d = d.next {
+		if !m.existed(d) && m.mayMean(d) && !yield(d) {
 			return
 		}
 	}

@@ -83,7 +83,7 @@ func (p *Plan) appendParents(parents []*row, r *row) []*row {
 			continue
 		}
 		for d, covered := range p.parents(r, m) {
-			if !p.leavesOut(d.row) {
+			if !p.leftOut[d.order] {
 				parents = append(parents, d.row)
 			} else if covered || p.evidence.belief(m.place, d.column) >= likely {
 				p.hold(r.entry, Orphan, "a row of "+r.table.String()+" refers to a skipped one of "+d.column.table.String())
@@ -150,12 +150,18 @@ func (p *Plan) linkParents(g graph, rows []*row) {
 // linkUnexplained lets a value come back only with the new rows whose id it equals. Without them, it could be the id of
 // a row that the kept side has made.
 func (p *Plan) linkUnexplained(g graph, rows []*row) {
+	// Where no rule speaks of a value, it needs all that the same value can need in the rest of its transaction.
+	linked := make([]*entry, 1+len(p.lost.made.all)) // by the first id with the value
 	for _, r := range rows {
 		for m := range r.mentions() {
-			if m.written(r) {
-				for d := range p.unexplained(r, m) {
-					g.need(r.entry, d.row.entry)
-				}
+			if !m.written(r) || m.made == nil || linked[m.made.number] == r.entry {
+				continue
+			}
+			for d := range p.unexplained(r, m) {
+				g.need(r.entry, d.entry)
+			}
+			if _, said := p.rules.targets(r, m); !said {
+				linked[m.made.number] = r.entry
 			}
 		}
 	}

@@ -16,6 +16,7 @@ type side struct {
 	rows    []*row           // without those of sequences
 	unread  map[*entry]error // why some of its rows are missing
 	other   *side
+	isLost  bool
 
 	made, removed idSet  // removed has only rows of before the split
 	madeKeys      []*row // by key
@@ -40,6 +41,7 @@ type key int32
 type keyNumbers struct {
 	byValue map[tableKey]map[string]key
 	index   []int32 // in Definition.Keys, by key
+	slots   int     // the highest Column.slot
 }
 
 // tableKey is one of Definition.Keys.
@@ -58,6 +60,13 @@ func (n *keyNumbers) of(in tableKey, value string) key {
 		n.byValue[in][value], n.index = k, append(n.index, in.index)
 	}
 	return k
+}
+
+func (n *keyNumbers) giveSlot(c *Column) {
+	if c.slot == 0 {
+		n.slots++
+		c.slot = n.slots
+	}
 }
 
 // forgetValues frees those that parentKeys will not ask for.
@@ -152,6 +161,7 @@ func (s *side) noteIDs(r *row) {
 		}
 		if value, ok := r.valueOf(r.After, i); ok && r.sets(i) && !s.knows(c, value) {
 			s.made.add(c, value, r)
+			s.numbers.giveSlot(c)
 			s.widen(c, value)
 		}
 	}
@@ -168,7 +178,9 @@ func (s *side) knows(c *Column, value string) bool {
 type id struct {
 	column *Column
 	value  string
-	row    *row  // that has made or removed it
+	row    *row   // that has made or removed it
+	entry  *entry // of the row, as is order. A walk along a chain then reads nothing else.
+	order  int32
 	next   *id   // in its set, with the same value in another column
 	number int32 // in its set, from 1: a match has 0 for none
 	taken  bool  // the kept side has made it too
@@ -193,7 +205,8 @@ type columnValue struct {
 const chainStart = 4
 
 func (s *idSet) add(c *Column, value string, r *row) {
-	d := &id{column: c, value: value, row: r, number: small(len(s.all)) + 1, isAuto: c.automatic()}
+	d := &id{column: c, value: value, row: r, entry: r.entry, order: small(r.order), isAuto: c.automatic()}
+	d.number = small(len(s.all)) + 1
 	s.all = append(s.all, d)
 	if s.first == nil {
 		s.first, s.far = map[string]int32{}, map[columnValue]*id{}

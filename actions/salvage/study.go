@@ -45,10 +45,15 @@ func NewStudy(saved *Saved) *Study {
 	for _, t := range slices.Concat(s.Kept.Transactions, s.Lost.Transactions) {
 		s.noteStatements(t)
 	}
+	for _, d := range s.Tables {
+		for _, c := range d.Columns {
+			c.slot = 0 // an earlier study may have given it one
+		}
+	}
 	numbers := &keyNumbers{byValue: map[tableKey]map[string]key{}}
 	s.lost = s.newDecoder().side(s.Lost.Transactions, numbers)
 	s.kept = s.newDecoder().side(s.Kept.Transactions, numbers)
-	s.lost.other, s.kept.other = s.kept, s.lost
+	s.lost.other, s.kept.other, s.lost.isLost = s.kept, s.lost, true
 	numbers.forgetValues(s.Tables)
 	s.lost.noteChanges()
 	s.kept.noteChanges()

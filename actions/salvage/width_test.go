@@ -48,8 +48,8 @@ func BenchmarkTables(b *testing.B) {
 				s, out := smallTables(tables, connection), bufio.NewWriter(io.Discard)
 				for b.Loop() {
 					study := NewStudy(&s.Saved)
-					for _, g := range study.guesses() {
-						g.query()
+					for _, batch := range batchesOf(study.guesses()) {
+						fitQuery(batch)
 					}
 					study.Propose(false).Write(out)
 					plan := study.NewPlan(nil, false)
@@ -58,6 +58,38 @@ func BenchmarkTables(b *testing.B) {
 				}
 				b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*tables), "µs/table")
 			})
+		}
+	}
+}
+
+func TestRefutedGuessesAreOnlyTestedIfAQuestionListsThem(t *testing.T) {
+	const tables = 30
+	s := smallTables(tables, func(int) int { return 1 })
+	tested := map[string]int{}
+	for _, g := range NewStudy(&s.Saved).guesses() {
+		tested[g.column.String()]++
+	}
+	// The kept side has written even numbers in a, and given out only odd ids. e has 29 in all rows.
+	if got := tested["t28.a"]; got != several {
+		t.Errorf("t28.a is tested against %d tables, want %d", got, several)
+	}
+	if got := tested["t28.e"]; got != 29 {
+		t.Errorf("t28.e is tested against %d tables, want itself and all 28 before it", got)
+	}
+}
+
+func TestAnIDIsFoundAmongThoseOfAnyNumberOfTables(t *testing.T) {
+	columns, r := make([]Column, 3*chainStart), &row{}
+	var ids idSet
+	for added := range columns {
+		ids.add(&columns[added], "7", r)
+		for i := range columns {
+			if d := ids.find(&columns[i], "7"); (d != nil) != (i <= added) || (d != nil && d.column != &columns[i]) {
+				t.Fatalf("with the ids of columns 0 to %d, column %d has %+v", added, i, d)
+			}
+		}
+		if chain := slices.Collect(ids.chain(ids.first["7"])); !slices.Equal(chain, ids.all) {
+			t.Fatalf("the chain has %d ids, want all %d in their order", len(chain), len(ids.all))
 		}
 	}
 }
