@@ -144,15 +144,21 @@ func gatherReport(
 		return nil, err
 	}
 	defer stop()
-	s = col.Settle(ctx, s)
+	sampling := gather.Sample(ctx, col, s, !hosts.Known() && !o.resume)
+	s = sampling.Snapshot
 	began, name := time.Now(), cmp.Or(s.Cluster, strings.Join(t.Seeds, ","))
 	part := gather.Unfinished{Of: fmt.Sprint(name, t.Seeds, t.Privacy), Began: began, Done: map[string]*report.Checked{}}
 	if o.resume && !part.Resume() {
 		return nil, usage("--resume: no report of %s with these options was cancelled here in the last day", name)
 	}
 	progress := std.progress()
-	found, err := survey(ctx, t.Driver, &hosts, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
-		progress.show(fmt.Sprintf("reading schema %d of %d: %s", done+1, all, name))
+	found, err := sampling.Read(ctx, func(ctx context.Context, s *model.Snapshot) (*report.Checked, error) {
+		if !o.resume {
+			clear(part.Done) // a survey that begins anew has other servers to compare
+		}
+		return survey(ctx, t.Driver, &hosts, t.Privacy, s, schemas, part.Done, func(name string, done, all int) {
+			progress.show(fmt.Sprintf("reading schema %d of %d: %s", done+1, all, name))
+		})
 	})
 	progress.clear()
 	if err != nil {
@@ -168,7 +174,7 @@ func gatherReport(
 		}
 		std.warn(text)
 	}
-	s = col.Confirm(ctx, s)
+	s = col.Confirm(ctx, sampling.Snapshot)
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
 	gather.Plans(ctx, inspector, s, found.Queries)
