@@ -22,8 +22,7 @@ type Forms struct {
 
 // Of returns a statement's normal form. It does not retain sql.
 func (f *Forms) Of(sql string) string {
-	f.shape = appendShape(f.shape[:0], sql)
-	if form, known := f.byShape[string(f.shape)]; known {
+	if form, known := f.byShape[string(f.Shape(sql))]; known {
 		return form
 	}
 	if f.byShape == nil || f.bytes > cacheLimit {
@@ -34,6 +33,13 @@ func (f *Forms) Of(sql string) string {
 	f.byShape[shape] = form
 	f.bytes += len(shape) + len(form)
 	return form
+}
+
+// Shape costs far less than a normal form, and statements with the same one have the same form. It is valid until the
+// next call of a method.
+func (f *Forms) Shape(sql string) []byte {
+	f.shape = appendShape(f.shape[:0], sql)
+	return f.shape
 }
 
 // appendShape empties strings, numbers and comments, so that all calls of a statement are normalised once.

@@ -1,7 +1,6 @@
 package top
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -25,15 +24,14 @@ const (
 
 // Entries ranks the entries of slow logs in bounded memory. The zero value is ready.
 type Entries struct {
-	forms       sqltext.Forms
-	byForm      map[string]*tally // with folded tables
-	folded      map[string]string // caches foldTables
-	foldedBytes int
-	others      tally
-	credit      heavy.Credit
-	bytes       int
-	period      Period
-	rateLimit   int64
+	forms     formIDs
+	tallies   []*tally // the oldest first
+	byKey     map[uint64]*tally
+	others    tally
+	credit    heavy.Credit
+	bytes     int
+	period    Period
+	rateLimit int64
 }
 
 // tally is the calls of one statement.
@@ -45,9 +43,10 @@ type tally struct {
 	example, schema                string
 	exampleAt                      time.Time
 	credit                         heavy.Credit
-	form                           string // of the first call
-	numbered                       bool   // other calls name other tables
-	partial                        bool   // earlier calls may be among the others, or not all were logged
+	id                             formID   // of the first call
+	text                           formText // empty as long as the example tells it
+	numbered                       bool     // other calls name other tables
+	partial                        bool     // earlier calls may be among the others, or not all were logged
 }
 
 // Add counts an entry of a node's log.
@@ -56,11 +55,13 @@ func (l *Entries) Add(node string, e *slowlog.Entry) {
 	if e.Cut {
 		text += "…"
 	}
-	form := cmp.Or(l.forms.Of(text), "(only a comment)")
-	t := l.tallyOf(form)
-	t.numbered = t.numbered || form != t.form
+	t := l.tallyOf(text)
 	t.partial = t.partial || e.RateLimit > 1
 	if t.calls == 0 || e.Took > t.longest {
+		if len(text) > exampleLimit && t.text.key == "" { // what is kept of it would have another form
+			t.text = l.forms.textOf(text)
+			l.bytes += len(t.text.key)
+		}
 		l.bytes -= len(t.example)
 		t.example = strings.Clone(text[:min(len(text), exampleLimit+1)])
 		l.bytes += len(t.example)
@@ -85,59 +86,47 @@ func (t *tally) add(o *tally) {
 // Cover widens the period beyond the calls, to the time in which they would have been logged.
 func (l *Entries) Cover(from, to time.Time) { l.period.Include(from, to) }
 
-func (l *Entries) keyOf(form string) string {
-	key, known := l.folded[form]
-	if known {
-		return key
-	}
-	if l.folded == nil || l.foldedBytes > memoryLimit/4 {
-		l.folded, l.foldedBytes = map[string]string{}, 0
-	}
-	key = foldTables(form)
-	l.folded[form] = key
-	l.foldedBytes += len(form) + len(key)
-	return key
-}
-
-func (l *Entries) tallyOf(form string) *tally {
-	if t := l.byForm[form]; t != nil {
+func (l *Entries) tallyOf(sql string) *tally {
+	id, text := l.forms.of(sql)
+	if t := l.byKey[id.key]; t != nil {
+		t.numbered = t.numbered || id.form != t.id.form
 		return t
 	}
-	key := l.keyOf(form)
-	if t := l.byForm[key]; t != nil {
-		return t
-	}
-	if l.byForm == nil {
-		l.byForm = map[string]*tally{}
+	if l.byKey == nil {
+		l.byKey = map[uint64]*tally{}
 	}
 	if l.bytes > memoryLimit {
 		l.evict()
 	}
-	t := &tally{buckets: map[int]int64{}, nodes: map[string]float64{}, form: form, partial: l.others.calls > 0}
-	l.byForm[key], t.credit = t, l.credit
-	l.bytes += overhead + len(key)
+	t := &tally{buckets: map[int]int64{}, nodes: map[string]float64{}, id: id, text: text, partial: l.others.calls > 0}
+	l.tallies, l.byKey[id.key], t.credit = append(l.tallies, t), t, l.credit
+	l.bytes += overhead + len(text.key)
 	return t
 }
 
 // evict adds the cheaper half of the statements to the others.
 func (l *Entries) evict() {
-	weight := func(form string) float64 { return float64(l.byForm[form].credit) + l.byForm[form].total.Seconds() }
-	for _, form := range heavy.Forget(slices.Sorted(maps.Keys(l.byForm)), len(l.byForm)/2, &l.credit, weight) {
-		t := l.byForm[form]
+	weight := func(t *tally) float64 { return float64(t.credit) + t.total.Seconds() }
+	for _, t := range heavy.Forget(l.tallies, len(l.tallies)/2, &l.credit, weight) {
 		l.others.add(t)
-		l.bytes -= overhead + len(form) + len(t.example)
-		delete(l.byForm, form)
+		l.bytes -= overhead + len(t.text.key) + len(t.example)
+		delete(l.byKey, t.id.key)
 	}
+	l.tallies = slices.DeleteFunc(l.tallies, func(t *tally) bool { return l.byKey[t.id.key] == nil })
 }
 
 // Ranking returns the result so far.
 func (l *Entries) Ranking() *Ranking {
-	statements := make([]*Statement, 0, len(l.byForm)+1)
-	for form, t := range l.byForm {
-		statements = append(statements, t.statement(form, l.period))
+	statements := make([]*Statement, 0, len(l.tallies)+1)
+	for _, t := range l.tallies {
+		text := t.text
+		if text.key == "" {
+			text = l.forms.textOf(t.example)
+		}
+		statements = append(statements, t.statement(text, l.period))
 	}
 	if l.others.calls > 0 {
-		statements = append(statements, l.others.statement(otherStatements, l.period))
+		statements = append(statements, l.others.statement(formText{otherStatements, otherStatements}, l.period))
 	}
 	notes := []string{"A slow log has only the calls that took longer than long_query_time."}
 	if l.rateLimit > 1 {
@@ -146,13 +135,13 @@ func (l *Entries) Ranking() *Ranking {
 	return rank(statements, l.period, notes)
 }
 
-func (t *tally) statement(key string, p Period) *Statement {
-	form := cmp.Or(t.form, key)
+func (t *tally) statement(text formText, p Period) *Statement {
+	form := text.form
 	if t.numbered {
-		form = key
+		form = text.key
 	}
 	return &Statement{
-		key: key, Numbered: t.numbered,
+		key: text.key, Numbered: t.numbered,
 		Text: model.Printable(form, 0), Nodes: t.nodes, Schema: model.Printable(t.schema, 200), ExampleAt: t.exampleAt,
 		Example: sqltext.HideSecrets(model.PrintableLines(t.example, exampleLimit)),
 		Figures: Figures{

@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/slowlog"
+	"github.com/galeratop/galeratop/model/sqltext"
 )
 
 // variedLog has about 400 statements, with lists and rows of many lengths.
@@ -28,6 +30,52 @@ func variedLog(size int) []byte {
 			rng.ExpFloat64(), value, 1773284400+second, statements[rng.IntN(len(statements))])
 	}
 	return log.Bytes()
+}
+
+func shapeNamed(n int) *slowlog.Entry {
+	text := fmt.Sprintf("SELECT %s c%d FROM shop_7.orders WHERE id = 1", strings.Repeat("t0.attribute, ", 20), n)
+	return &slowlog.Entry{Text: text, Took: time.Millisecond}
+}
+
+func TestAStatementThatWasEvictedComesBackWithItsText(t *testing.T) {
+	var l Entries
+	texts := []string{"SELECT a FROM t1", "SELECT b FROM t1", "SELECT c FROM t1 WHERE d IN (1)"}
+	for _, text := range texts {
+		l.Add("db1", &slowlog.Entry{Text: text})
+	}
+	for n := 0; l.others.calls == 0; n++ {
+		l.Add("db1", shapeNamed(n))
+	}
+	long := strings.Replace(texts[2], "(1)", "("+strings.Repeat("1, ", exampleLimit)+"1)", 1)
+	for i, text := range []string{texts[0], texts[1], "SELECT b FROM t2", texts[2], long} {
+		l.Add("db1", &slowlog.Entry{Text: text, Took: time.Duration(i+1) * time.Hour})
+	}
+	var forms sqltext.Forms
+	got := l.Ranking().Statements
+	for i, want := range []string{forms.Of(texts[2]), forms.Of("SELECT b FROM tN"), forms.Of(texts[0])} {
+		if !strings.EqualFold(got[i].Text, want) || !got[i].AtLeast {
+			t.Errorf("no. %d is %.80q, partial: %t; want %q, partial", i+1, got[i].Text, got[i].AtLeast, want)
+		}
+	}
+}
+
+func BenchmarkShapes(b *testing.B) {
+	for _, shapes := range []int{2000, 20_000} {
+		entries := make([]*slowlog.Entry, shapes)
+		for n := range entries {
+			entries[n] = shapeNamed(n)
+		}
+		b.Run(strconv.Itoa(shapes), func(b *testing.B) {
+			for b.Loop() {
+				var l Entries
+				for i := range 10 * shapes {
+					l.Add("db1", entries[i%shapes])
+				}
+				l.Ranking()
+			}
+			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*shapes), "µs/shape")
+		})
+	}
 }
 
 func BenchmarkSlowLog(b *testing.B) {
