@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/heavy"
 	"github.com/galeratop/galeratop/internal/humanize"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
@@ -55,31 +56,52 @@ type Count struct {
 	Deleted      int    `json:"deleted"`
 	Bytes        int    `json:"bytes"` // of the rows
 	last         int    // the transaction that was counted last
+	credit       heavy.Credit
 }
 
-type counts map[string]*Count
+// counts keeps the names with the most bytes, and sums up the others.
+type counts struct {
+	byName map[string]*Count
+	kept   []*Count
+	others Count
+	credit heavy.Credit
+}
 
 const schemaChanges = "(schemas and accounts)"
 
 // NewSummary returns an empty one.
 func NewSummary() *Summary {
-	return &Summary{
-		Version: 1, Largest: []Large{},
-		tables: counts{}, statements: counts{}, nodes: counts{}, names: map[string]string{},
-	}
+	return &Summary{Version: 1, Largest: []Large{}, names: map[string]string{}}
 }
 
-func (all counts) of(name string) *Count {
+func (all *counts) of(name string) *Count {
 	const most, longest = 5000, 2 << 10
 	name = name[:min(len(name), longest)]
-	if all[name] == nil && len(all) >= most {
-		name = "(others)"
+	if c := all.byName[name]; c != nil {
+		return c
 	}
-	if all[name] == nil {
-		name = strings.Clone(name)
-		all[name] = &Count{Name: name}
+	if all.byName == nil {
+		all.byName = map[string]*Count{}
 	}
-	return all[name]
+	if len(all.kept) == most {
+		all.keep(most / 2)
+	}
+	c := &Count{Name: strings.Clone(name), credit: all.credit}
+	all.byName[c.Name], all.kept = c, append(all.kept, c)
+	return c
+}
+
+func (all *counts) keep(most int) {
+	weight := func(c *Count) float64 { return float64(c.credit) + float64(c.Bytes) }
+	for _, c := range heavy.Forget(all.kept, most, &all.credit, weight) {
+		all.others.Transactions += c.Transactions
+		all.others.Inserted += c.Inserted
+		all.others.Updated += c.Updated
+		all.others.Deleted += c.Deleted
+		all.others.Bytes += c.Bytes
+		delete(all.byName, c.Name)
+	}
+	all.kept = slices.DeleteFunc(all.kept, func(c *Count) bool { return all.byName[c.Name] == nil })
 }
 
 // Learn takes the names of members, by their Origin.
@@ -158,10 +180,14 @@ func (c *Count) add(transaction int, change *Change) {
 // Finish sorts the counts by their bytes. Privacy masks account names.
 func (s *Summary) Finish(private bool) {
 	sorted := func(all counts, name func(string) string) []*Count {
-		list := make([]*Count, 0, len(all))
-		for key, c := range all {
+		list := make([]*Count, 0, len(all.kept)+1)
+		for key, c := range all.byName {
 			c.Name = model.Printable(name(key), 0)
 			list = append(list, c)
+		}
+		if others := all.others; others.Transactions > 0 {
+			others.Name, others.Transactions = "(others)", min(others.Transactions, s.Transactions) // they may share some
+			list = append(list, &others)
 		}
 		slices.SortFunc(list, func(a, b *Count) int { return cmp.Or(b.Bytes-a.Bytes, cmp.Compare(a.Name, b.Name)) })
 		return list
@@ -174,6 +200,9 @@ func (s *Summary) Finish(private bool) {
 	s.Nodes = sorted(s.nodes, func(origin string) string {
 		return cmp.Or(s.names[origin], fmt.Sprintf("%.4x", origin), "(not recorded)")
 	})
+	if s.tables.others.Transactions+s.statements.others.Transactions > 0 {
+		s.Notes = append(s.Notes, "(others) sums the smallest, and may have the first writes of some that are listed.")
+	}
 	if s.undecoded > 0 {
 		s.Notes = append(s.Notes, "Some rows of "+humanize.Count(s.undecoded, "transaction")+" could not be decoded.")
 	}

@@ -2,6 +2,7 @@ package writeset
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 )
 
@@ -21,5 +22,27 @@ func TestTheSummaryCountsEachTransactionAndRanksTheLargest(t *testing.T) {
 	}
 	if sum.Transactions != 8 {
 		t.Errorf("%d transactions", sum.Transactions)
+	}
+}
+
+func TestAHeavyTableIsListedAfterThousandsOfLightOnes(t *testing.T) {
+	sum := NewSummary()
+	write := func(table string) {
+		change := Change{Table: &Table{Name: Name{"s", table}}, Operation: Insert, Count: 1, Data: make([]byte, 10)}
+		sum.Add(&Transaction{Changes: []Change{change}})
+	}
+	for i := range 30_000 {
+		write("tenant" + strconv.Itoa(i))
+		if i > 6000 && i%10 == 0 {
+			write("heavy")
+		}
+	}
+	sum.Finish(false)
+	bytes := 0
+	for _, c := range sum.Tables {
+		bytes += c.Bytes
+	}
+	if first := sum.Tables[:2]; first[0].Name != "(others)" || first[1].Name != "s.heavy" || bytes != sum.Bytes {
+		t.Errorf("got %+v and %+v first, of %d bytes; want (others) and s.heavy, of %d", first[0], first[1], bytes, sum.Bytes)
 	}
 }
