@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/heavy"
 )
 
 // mostKinds bounds the kinds of errors that are kept.
@@ -12,15 +14,27 @@ const mostKinds = 50
 // Add counts an error with those of the same code and user.
 func (all *ClientErrors) Add(e ClientError) {
 	at := slices.IndexFunc(all.List, func(o ClientError) bool { return o.Code == e.Code && o.User == e.User })
-	switch {
-	case at >= 0:
-		e.Count = all.List[at].Count + 1
+	if at >= 0 {
+		e.Count, e.credit = all.List[at].Count+1, all.List[at].credit
 		all.List[at] = e
-	case len(all.List) < mostKinds:
-		e.Count = 1
+	} else {
+		all.makeRoom()
+		e.Count, e.credit = 1, all.credit
 		all.List = append(all.List, e)
 	}
 	slices.SortStableFunc(all.List, func(a, b ClientError) int { return b.Count - a.Count })
+}
+
+// makeRoom forgets the rarer half of a full list.
+func (all *ClientErrors) makeRoom() {
+	if len(all.List) < mostKinds {
+		return
+	}
+	weight := func(e ClientError) float64 { return float64(e.credit) + float64(e.Count) }
+	for _, gone := range heavy.Forget(all.List, mostKinds/2, &all.credit, weight) {
+		all.forgotten += gone.Count
+		all.List = slices.DeleteFunc(all.List, func(e ClientError) bool { return e == gone })
+	}
 }
 
 // Total returns how many errors there were.
@@ -28,7 +42,7 @@ func (all *ClientErrors) Total() (count int) {
 	for _, e := range all.List {
 		count += e.Count
 	}
-	return count
+	return count + all.forgotten
 }
 
 // Expected reports whether sound applications provoke an error, or retry after it: a duplicate key, a deadlock or

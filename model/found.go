@@ -1,6 +1,10 @@
 package model
 
-import "time"
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/internal/heavy"
+)
 
 // Found is what the checks of collector/source have found on one node. Readings say which of them could not tell. Of
 // the fields that are not recorded, findings carry what matters.
@@ -112,10 +116,14 @@ type ClientErrors struct {
 	Span time.Duration // 0 if the source keeps only the last few
 	From string        // the source, for the evidence
 	List []ClientError
+
+	forgotten int // errors of kinds for which List had no room
+	credit    heavy.Credit
 }
 
 // ClientError is one kind of error, with its last occurrence. Its texts come from clients and servers.
 type ClientError struct {
 	Code, Count                    int
 	Message, User, Host, Statement string
+	credit                         heavy.Credit
 }

@@ -39,6 +39,8 @@ type conflictMemory struct {
 	at     time.Time
 	lost   int64
 	totals map[tallyKey]model.Tally
+	// suspects are more than a sample gets, so that a late one can add up its errors and overtake those.
+	suspects []model.Suspect
 }
 
 // lostToConflicts only tells whether there were any: one transaction may count twice.
@@ -55,10 +57,16 @@ func (s *Session) readConflicts(ctx context.Context, sample *model.Sample) error
 		return err
 	}
 	now.totals = byKey(answer.Slow.Tallies.Rows)
-	s.conflicts = now
-	if c := sample.Slow.Conflicts; fresh {
-		c.Suspects = addSuspects(c.Suspects, growth(before.totals, now.totals), now.at)
+	c := sample.Slow.Conflicts
+	now.suspects = before.suspects
+	if now.suspects == nil {
+		now.suspects = c.Suspects // of an earlier session
 	}
+	if fresh {
+		now.suspects = addSuspects(now.suspects, growth(before.totals, now.totals), now.at)
+		c.Suspects = slices.Clone(now.suspects[:min(len(now.suspects), maxSuspects)])
+	}
+	s.conflicts = now
 	return nil
 }
 
@@ -77,7 +85,7 @@ func addSuspects(known []model.Suspect, grown []model.Tally, now time.Time) []mo
 	slices.SortFunc(all, func(a, b model.Suspect) int {
 		return cmp.Or(cmp.Compare(b.Errors, a.Errors), strings.Compare(a.Text, b.Text))
 	})
-	return all[:min(len(all), maxSuspects)]
+	return all[:min(len(all), maxTallies)]
 }
 
 // canConflict reports whether a digest locks rows or commits. An aborted transaction may also fail at a plain read,

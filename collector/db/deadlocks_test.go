@@ -1,6 +1,7 @@
 package db
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -43,5 +44,20 @@ func TestOnlyFailedWritesAreSuspectedOfConflicts(t *testing.T) {
 	}, now)
 	if len(got) != 2 || got[0].Errors != 7 || got[1].Errors != 5 || known[0].Errors != 2 {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestALateSuspectOvertakesThoseThatFailLess(t *testing.T) {
+	const late = "UPDATE late SET a = ?"
+	var all []model.Suspect
+	now := time.Now()
+	for i := range maxSuspects {
+		all = addSuspects(all, []model.Tally{{Name: "UPDATE t" + strconv.Itoa(i) + " SET a = ?", Failed: 20}}, now)
+	}
+	for range 3 {
+		all = addSuspects(all, []model.Tally{{Name: late, Failed: 10}}, now)
+	}
+	if all[0].Text != late || all[0].Errors != 30 {
+		t.Errorf("got %+v first, want %q with 30 errors", all[0], late)
 	}
 }

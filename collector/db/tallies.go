@@ -275,7 +275,8 @@ var accountErrors = &Statement{
 	Name: "refused accounts",
 	Forms: []Form{{
 		Flavours: []model.Flavour{model.FlavourMariaDB, model.FlavourPXC}, Columns: []string{"USER", "DENIED_CONNECTIONS"},
-		SQL: "SELECT USER, DENIED_CONNECTIONS FROM information_schema.USER_STATISTICS WHERE DENIED_CONNECTIONS <> 0 LIMIT %d",
+		SQL: "SELECT USER, DENIED_CONNECTIONS FROM information_schema.USER_STATISTICS WHERE DENIED_CONNECTIONS <> 0" +
+			" ORDER BY DENIED_CONNECTIONS DESC LIMIT %d",
 	}},
 	Row: func(s *model.Sample, r Row) {
 		addRefused(s, model.TallyAccount, r.Text(0, 128), model.RefusalUnknown, r.Num(1))

@@ -20,7 +20,7 @@ var tableWrites = &Statement{
 		SQL: `SELECT OBJECT_SCHEMA, OBJECT_NAME, COUNT_WRITE - COUNT_WRITE_EXTERNAL AS writes
  FROM performance_schema.table_lock_waits_summary_by_table
  WHERE OBJECT_SCHEMA NOT IN ` + systemSchemas + `
- AND COUNT_WRITE <> COUNT_WRITE_EXTERNAL AND COUNT_WRITE_EXTERNAL <> 0 LIMIT %d`,
+ AND COUNT_WRITE <> COUNT_WRITE_EXTERNAL AND COUNT_WRITE_EXTERNAL <> 0 ORDER BY writes DESC LIMIT %d`,
 	}},
 	Row: func(s *model.Sample, r Row) {
 		addTally(s, model.Tally{Kind: model.TallyTable, Name: tableName(r, 0), Count: r.Num(2).V})
