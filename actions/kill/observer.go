@@ -3,10 +3,13 @@ package kill
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/heavy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -16,7 +19,8 @@ import (
 type observer struct {
 	mutex  sync.Mutex // also guards the state of the survey's jobs
 	meters map[string]*meter
-	others map[string]int // the account's other statements, with how often each was seen
+	others map[string]int // the account's other statements, with how often each was seen at most
+	credit heavy.Credit   // of a newcomer to others
 	before Service
 	// wanted is when the plan was last on screen. confirmed is true from the start of its run.
 	wanted               time.Time
@@ -67,9 +71,13 @@ func (v *Survey) noteOther(t *thread) {
 	if v.others == nil {
 		v.others = map[string]int{}
 	}
-	if len(v.others) < mostForms || v.others[t.form] > 0 {
-		v.others[t.form]++
+	if v.others[t.form] == 0 && len(v.others) == mostForms {
+		weight := func(form string) float64 { return float64(v.others[form]) }
+		for _, form := range heavy.Forget(slices.Sorted(maps.Keys(v.others)), mostForms/2, &v.credit, weight) {
+			delete(v.others, form)
+		}
 	}
+	v.others[t.form] = cmp.Or(v.others[t.form], int(v.credit)) + 1
 }
 
 func (v *Survey) meterOf(node string) *meter {

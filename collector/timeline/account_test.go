@@ -241,6 +241,21 @@ func TestOnlyTheLatestOfVeryManyEventsAreKept(t *testing.T) {
 	}
 }
 
+func TestAFloodThatFollowsManyOtherErrorsIsNamed(t *testing.T) {
+	const flood = 3000
+	db1 := logOf("db1").start(9).view(10, "db1").synced()
+	for i := range floodAfter + 2*maxShapes {
+		db1.at(i).say("ERROR", "Table %c%c is full", 'a'+i%26, 'a'+i/26%26)
+	}
+	for i := range flood {
+		db1.at(2*floodAfter+i).say("ERROR", "Disk gone")
+	}
+	a := readLogs(t, db1)
+	if last := a.Entries[len(a.Entries)-1]; !strings.Contains(last.Text, "Disk gone") || last.Count < flood*9/10 {
+		t.Errorf("the last entry is %d times %q, want nearly %d times the flood", last.Count, last.Text, flood)
+	}
+}
+
 func TestHostileTextStaysText(t *testing.T) {
 	const hostile = "<img src=x>|[a](http://b) `c` \x1b]0;title\a\u202e"
 	l := logOf(hostile).start(9).view(10, hostile).say("ERROR", "%s", hostile).say("ERROR", "Aborting")

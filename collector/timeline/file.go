@@ -256,6 +256,10 @@ func (f *file) floods(e *event) bool {
 		return false
 	}
 	first.more, first.until = first.more+1, e.At
+	// The others may hide a flood of their own, which a new start gives a place. Each takes more errors than the last.
+	if key == "" && first.more > f.troubles/10 {
+		clear(f.flood)
+	}
 	return true
 }
 
