@@ -247,7 +247,7 @@ func (f *file) floods(e *event) bool {
 		return false
 	}
 	key := errorlog.Shape(e.Text)
-	if len(f.flood) > maxShapes {
+	if f.flood[key] == nil && len(f.flood) > maxShapes {
 		key = "" // all others
 	}
 	first := f.flood[key]
