@@ -41,25 +41,39 @@ type workshop struct {
 
 type maker func(w *workshop, ctx context.Context, scale int) ([]trial, error)
 
-// The split brain comes last, since it leaves the cluster in two parts.
-var makers = []maker{
-	(*workshop).slowLog, (*workshop).errorLogs, (*workshop).recording, (*workshop).clusters,
-	(*workshop).migration, (*workshop).rows, (*workshop).tables, (*workshop).splitBrain,
-}
+// Each command has a long input and a wide one, and each of these lists has a cluster of its own. A split brain comes
+// last, since it leaves the cluster in two parts.
+var (
+	longInputs = []maker{
+		(*workshop).slowLog, (*workshop).errorLogs, (*workshop).recording, (*workshop).clusters,
+		(*workshop).migration, (*workshop).rows, (*workshop).tables, (*workshop).splitBrain,
+	}
+	wideInputs = []maker{
+		(*workshop).slowLogShapes, (*workshop).logFiles, (*workshop).recordingShapes, (*workshop).nodes,
+		(*workshop).columns, (*workshop).accounts, (*workshop).splitTables,
+	}
+)
 
 // growth runs the commands on generated inputs of two sizes. It judges no figure, and fails only if a command does.
 func growth(ctx context.Context, b *bench) error {
-	c, err := cluster.New(ctx, 3, cluster.WithProvider("gcache.size=128M"), cluster.WithPartitions(),
+	seed := uint64(time.Now().UnixNano())
+	w := &workshop{bench: &bench{binary: b.binary}, dir: os.Getenv("XDG_STATE_HOME")}
+	w.random = rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // it only varies the inputs
+	fmt.Printf("seed %d; each pair is the small input and the large one\n", seed)
+	fmt.Printf("%-36s %13s %6s %11s %6s %13s  %s\n", "", "CPU, s", "growth", "peak, MB", "growth", "time, s", "our speed")
+	if err := w.onNewCluster(ctx, longInputs); err != nil {
+		return err
+	}
+	return w.onNewCluster(ctx, wideInputs)
+}
+
+func (w *workshop) onNewCluster(ctx context.Context, makers []maker) (err error) {
+	w.cluster, err = cluster.New(ctx, 3, cluster.WithProvider("gcache.size=128M"), cluster.WithPartitions(),
 		cluster.WithLifetime(time.Hour))
 	if err != nil {
 		return err
 	}
-	defer func() { _ = c.Close() }()
-	seed := uint64(time.Now().UnixNano())
-	w := &workshop{bench: &bench{binary: b.binary, cluster: c}, dir: os.Getenv("XDG_STATE_HOME")}
-	w.random = rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // it only varies the inputs
-	fmt.Printf("seed %d; each pair is the small input and the large one\n", seed)
-	fmt.Printf("%-36s %13s %6s %11s %6s %13s  %s\n", "", "CPU, s", "growth", "peak, MB", "growth", "time, s", "our speed")
+	defer func() { _ = w.cluster.Close() }()
 	for _, makeInput := range makers {
 		if err := w.compareScales(ctx, makeInput); err != nil {
 			return err

@@ -17,6 +17,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
+const slowLogHead = "# User@Host: app[app] @  [10.0.0.1]\n# Thread_id: 13  Schema: shop  QC_hit: No\n" +
+	"# Query_time: %f  Lock_time: 0.000059  Rows_sent: 1  Rows_examined: %d\nSET timestamp=%d;\n"
+
 func (w *workshop) slowLog(_ context.Context, scale int) ([]trial, error) {
 	forms := []string{
 		"SELECT c, pad FROM orders_%c WHERE id BETWEEN %d AND 99 ORDER BY c",
@@ -24,11 +27,9 @@ func (w *workshop) slowLog(_ context.Context, scale int) ([]trial, error) {
 		"SELECT /* page %[2]d */ " + strings.Repeat("c.attribute, ", 20) + "id FROM customers_%[1]c c WHERE id = %[2]d",
 		"INSERT INTO events_%c VALUES (%d, 'view')" + strings.Repeat(", (7, 'click')", 8),
 	}
-	const head = "# User@Host: app[app] @  [10.0.0.1]\n# Thread_id: 13  Schema: shop  QC_hit: No\n" +
-		"# Query_time: %f  Lock_time: 0.000059  Rows_sent: 1  Rows_examined: %d\nSET timestamp=%d;\n"
 	var log []byte
 	for i := 0; len(log) < scale*3<<20; i++ {
-		log = fmt.Appendf(log, head, w.random.Float64(), w.random.IntN(1e5), 1773284400+i/100)
+		log = fmt.Appendf(log, slowLogHead, w.random.Float64(), w.random.IntN(1e5), 1773284400+i/100)
 		log = fmt.Appendf(log, forms[w.random.IntN(len(forms))]+";\n", 'a'+w.random.IntN(26), w.random.IntN(1e6))
 	}
 	path, err := w.write("slow.log", log)
@@ -57,28 +58,8 @@ func (w *workshop) errorLogs(_ context.Context, scale int) ([]trial, error) {
 
 var stamp = regexp.MustCompile(`20\d\d-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)`)
 
-// recording repeats some seconds of the cluster under load, until they fill the hours before now.
 func (w *workshop) recording(ctx context.Context, scale int) ([]trial, error) {
-	if err := w.setLoad(ctx, true); err != nil {
-		return nil, err
-	}
-	args := append([]string{"record", "--for=20s"}, w.seed()...)
-	text, err := exec.CommandContext(ctx, w.binary, args...).Output() //nolint:gosec // our own build
-	if err := errors.Join(err, w.setLoad(ctx, false)); err != nil {
-		return nil, err
-	}
 	path := filepath.Join(w.dir, fmt.Sprint(scale, ".gtr"))
-	out, err := record.Append(path)
-	if err != nil {
-		return nil, err
-	}
-	const lasts = 21 * time.Second
-	for ago := time.Duration(60*scale) * lasts; ago > 0 && err == nil; ago -= lasts {
-		err = addSnapshots(out, stamp.ReplaceAllFunc(text, func(old []byte) []byte {
-			at, _ := time.Parse(time.RFC3339Nano, string(old))
-			return at.Add(-ago).AppendFormat(nil, time.RFC3339Nano)
-		}))
-	}
 	floor := []string{"zstd", "--test", "--quiet", path}
 	bundle := append([]string{"bundle", "--since=4h", "--recording", path}, w.seed()...)
 	return []trial{
@@ -86,15 +67,40 @@ func (w *workshop) recording(ctx context.Context, scale int) ([]trial, error) {
 		{name: "top --compare, the same", args: []string{"top", "--compare=10m", path}, peer: floor},
 		{name: "top, its last 10 minutes", args: []string{"top", "--since=10m", path}},
 		{name: "bundle, all 3.5 h", args: bundle, peer: floor},
-	}, errors.Join(err, out.Close())
+	}, w.repeatRecording(ctx, path, 60*scale, func(*model.Snapshot) {})
 }
 
-func addSnapshots(out *record.Writer, lines []byte) error {
+// repeatRecording repeats 21 seconds of the cluster under load, which then fill the time before now.
+func (w *workshop) repeatRecording(ctx context.Context, path string, times int, edit func(*model.Snapshot)) error {
+	if err := w.setLoad(ctx, true); err != nil {
+		return err
+	}
+	args := append([]string{"record", "--for=20s"}, w.seed()...)
+	text, err := exec.CommandContext(ctx, w.binary, args...).Output() //nolint:gosec // our own build
+	if err := errors.Join(err, w.setLoad(ctx, false)); err != nil {
+		return err
+	}
+	out, err := record.Append(path)
+	if err != nil {
+		return err
+	}
+	const lasts = 21 * time.Second
+	for ago := time.Duration(times) * lasts; ago > 0 && err == nil; ago -= lasts {
+		err = addSnapshots(out, edit, stamp.ReplaceAllFunc(text, func(old []byte) []byte {
+			at, _ := time.Parse(time.RFC3339Nano, string(old))
+			return at.Add(-ago).AppendFormat(nil, time.RFC3339Nano)
+		}))
+	}
+	return errors.Join(err, out.Close())
+}
+
+func addSnapshots(out *record.Writer, edit func(*model.Snapshot), lines []byte) error {
 	for line := range bytes.Lines(lines) {
 		var s model.Snapshot
 		if err := json.Unmarshal(line, &s); err != nil {
 			return err
 		}
+		edit(&s)
 		if err := out.Add(&s); err != nil {
 			return err
 		}

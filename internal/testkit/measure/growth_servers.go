@@ -67,19 +67,30 @@ func locally(ctx context.Context, nodes []*cluster.Node, statements ...string) e
 	return onAll(ctx, nodes, slices.Concat([]string{"SET wsrep_on = OFF"}, statements, []string{"SET wsrep_on = ON"})...)
 }
 
-// tables has the commands that look at a whole cluster.
 func (w *workshop) tables(ctx context.Context, scale int) ([]trial, error) {
 	const table = "CREATE TABLE IF NOT EXISTS s%d.t%d (id INT PRIMARY KEY, a INT, b INT, KEY (a), KEY (a, b))"
 	const perSchema = 25
 	statements := make([]string, 0, 4*scale*(1+perSchema))
+	var script []byte
 	for s := range 4 * scale {
 		statements = append(statements, fmt.Sprint("CREATE DATABASE IF NOT EXISTS s", s))
 		for t := range perSchema {
 			statements = append(statements, fmt.Sprintf(table, s, t))
+			script = fmt.Appendf(script, "ALTER TABLE s%d.t%d ADD c INT;\n", s, t)
 		}
 	}
-	report, last := w.on("report, 1,000 tables", 2, "report"), w.cluster.Node(3)
-	report.peer = w.percona("pt-duplicate-key-checker")
+	path, err := w.write("tables.sql", script)
+	trials := append(w.onWholeCluster("1,000 tables"),
+		w.on("explain, the same", 0, "explain", "-D", "s0", "-e", "SELECT * FROM t0 WHERE b = 7"),
+		w.on("verify, the same", 0, "verify", "--table", "s*"),
+		w.on("ddl, an ALTER for each", 2, "ddl", "--file", path))
+	trials[0].peer = w.percona("pt-duplicate-key-checker")
+	return trials, errors.Join(err, w.change(ctx, statements...))
+}
+
+// onWholeCluster has the commands that look at a whole cluster, report first.
+func (w *workshop) onWholeCluster(input string) []trial {
+	report, last := w.on("report, "+input, 2, "report"), w.cluster.Node(3)
 	preflight := w.on("preflight, the same", 2, "preflight", "--defaults-file", last.DefaultsFile)
 	preflight.args = slices.DeleteFunc(preflight.args, func(arg string) bool { return arg == "--no-defaults" })
 	equal := w.on("equal, the same", 1, "equal")
@@ -88,18 +99,19 @@ func (w *workshop) tables(ctx context.Context, scale int) ([]trial, error) {
 		report, preflight, equal,
 		w.on("check, the same", 2, "check"),
 		w.on("doctor, the same", 1, "doctor"),
-		w.on("explain, the same", 0, "explain", "-D", "s0", "-e", "SELECT * FROM t0 WHERE b = 7"),
 		w.on("record, the same", 0, "record", "--for=3s"),
 		w.on("recover --dry-run, the same", 0, "recover", "--dry-run"),
 		w.on("rolling --wait-stoppable, the same", 0, "rolling", "--wait-stoppable", last.Name),
-	}, w.change(ctx, statements...)
+	}
 }
 
 // splitBrain has both sides take orders, which salvage reads from their gcaches.
 func (w *workshop) splitBrain(ctx context.Context, scale int) ([]trial, error) {
 	kept, lost := w.cluster.Node(1), w.cluster.Node(3)
 	if scale == scales[0] {
-		if err := w.split(ctx, lost); err != nil {
+		err := w.split(ctx, lost, "CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, customer INT)",
+			"CREATE TABLE items (id INT AUTO_INCREMENT PRIMARY KEY, order_id INT, amount INT)")
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -109,20 +121,23 @@ func (w *workshop) splitBrain(ctx context.Context, scale int) ([]trial, error) {
 	}, "; ")
 	loop := fmt.Sprintf("WHILE (SELECT IFNULL(MAX(id), 0) FROM orders) < %d DO %s; END WHILE", 3000*scale, order)
 	err := onAll(ctx, []*cluster.Node{kept, lost}, "USE orders", "BEGIN NOT ATOMIC "+loop+"; END")
+	return w.onLostWrites("30,000 orders a side", kept, lost), err
+}
+
+func (w *workshop) onLostWrites(input string, kept, lost *cluster.Node) []trial {
 	gcache := filepath.Join(lost.DataDir, "galera.cache")
-	salvage := w.on("salvage, 30,000 orders a side", 0, "salvage", "-o", "lost", "--lost", gcache,
+	salvage := w.on("salvage, "+input, 0, "salvage", "-o", "lost", "--lost", gcache,
 		"--kept", filepath.Join(kept.DataDir, "galera.cache"))
 	return []trial{
 		salvage,
 		{name: "writes, the same", args: []string{"writes", gcache}},
 		{name: "writes --rows-of, the same", args: []string{"writes", "--rows-of=1", "--to-seqno=1000000", gcache}},
-	}, err
+	}
 }
 
-func (w *workshop) split(ctx context.Context, off *cluster.Node) error {
-	err := w.change(ctx, "CREATE DATABASE orders", "USE orders",
-		"CREATE TABLE orders (id INT AUTO_INCREMENT PRIMARY KEY, customer INT)",
-		"CREATE TABLE items (id INT AUTO_INCREMENT PRIMARY KEY, order_id INT, amount INT)")
+// split creates tables in the schema orders, and then cuts a node off and lets it take writes.
+func (w *workshop) split(ctx context.Context, off *cluster.Node, tables ...string) error {
+	err := w.change(ctx, append([]string{"CREATE DATABASE orders", "USE orders"}, tables...)...)
 	return errors.Join(err,
 		onAll(ctx, w.cluster.Nodes(), "SET GLOBAL wsrep_auto_increment_control = OFF"),
 		w.cluster.Partition(ctx, w.cluster.Nodes()[:2], []*cluster.Node{off}),
