@@ -20,6 +20,7 @@ func TestTheCommonestErrorLeadsAfterManyOtherKinds(t *testing.T) {
 		}
 	}
 	if all.List[0].Code != 1146 || len(all.List) > mostKinds || all.Total() != added {
-		t.Errorf("got %+v first of %d kinds and %d errors, want 1146 and %d", all.List[0], len(all.List), all.Total(), added)
+		t.Errorf("got %+v first of %d kinds and %d errors, want 1146 and %d",
+			all.List[0], len(all.List), all.Total(), added)
 	}
 }

@@ -186,7 +186,8 @@ func (s *Summary) Finish(private bool) {
 			list = append(list, c)
 		}
 		if others := all.others; others.Transactions > 0 {
-			others.Name, others.Transactions = "(others)", min(others.Transactions, s.Transactions) // they may share some
+			others.Name = "(others)"
+			others.Transactions = min(others.Transactions, s.Transactions) // they may share some
 			list = append(list, &others)
 		}
 		slices.SortFunc(list, func(a, b *Count) int { return cmp.Or(b.Bytes-a.Bytes, cmp.Compare(a.Name, b.Name)) })

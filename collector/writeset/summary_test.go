@@ -43,6 +43,7 @@ func TestAHeavyTableIsListedAfterThousandsOfLightOnes(t *testing.T) {
 		bytes += c.Bytes
 	}
 	if first := sum.Tables[:2]; first[0].Name != "(others)" || first[1].Name != "s.heavy" || bytes != sum.Bytes {
-		t.Errorf("got %+v and %+v first, of %d bytes; want (others) and s.heavy, of %d", first[0], first[1], bytes, sum.Bytes)
+		t.Errorf("got %+v and %+v first, of %d bytes; want (others) and s.heavy, of %d",
+			first[0], first[1], bytes, sum.Bytes)
 	}
 }

@@ -63,7 +63,8 @@ func (w *workshop) logFiles(_ context.Context, scale int) ([]trial, error) {
 		log := n.Log()
 		for ago := range 30 * scale {
 			dated := strings.ReplaceAll(log, today, time.Now().AddDate(0, 0, -ago).Format(time.DateOnly))
-			err = errors.Join(err, os.WriteFile(filepath.Join(dir, fmt.Sprint(n.Name, ".log.", ago)), []byte(dated), 0o600))
+			path := filepath.Join(dir, fmt.Sprint(n.Name, ".log.", ago))
+			err = errors.Join(err, os.WriteFile(path, []byte(dated), 0o600))
 		}
 	}
 	return []trial{{name: "logs, 900 files", args: []string{"logs", dir}, worstCode: 2}}, err
@@ -77,11 +78,13 @@ func (w *workshop) nodes(ctx context.Context, scale int) ([]trial, error) {
 	}
 	w.closers = append(w.closers, sim)
 	seeds := `"` + strings.Join(sim.Addresses(), `", "`) + `"`
-	entry := fmt.Appendf(nil, "[clusters.wide]\nseeds = [%s]\nuser = %q\npassword = %q\n", seeds, sim.User(), sim.Password())
+	entry := fmt.Appendf(nil, "[clusters.wide]\nseeds = [%s]\nuser = %q\npassword = %q\n",
+		seeds, sim.User(), sim.Password())
 	path, err := w.write("nodes.toml", entry)
+	check := []string{"check", "--all", "--no-defaults", "--config", path}
 	return []trial{
 		{name: "config check, 50 nodes", args: []string{"config", "check", "--config", path}},
-		{name: "check --all, the same", args: []string{"check", "--all", "--no-defaults", "--config", path}, worstCode: 2},
+		{name: "check --all, the same", args: check, worstCode: 2},
 	}, err
 }
 
@@ -96,10 +99,11 @@ func (w *workshop) columns(ctx context.Context, scale int) ([]trial, error) {
 	err := w.change(ctx, "CREATE OR REPLACE DATABASE wide", "USE wide",
 		"CREATE TABLE t (id INT PRIMARY KEY, "+joined("c%d INT DEFAULT 7", count)+")",
 		"INSERT INTO t (id) SELECT seq FROM seq_1_to_2000")
+	query := "SELECT " + joined("c%d", count) + " FROM t WHERE c1 = 3"
 	return []trial{
 		w.on("report, 500 columns", 2, "report", "--schema", "wide"),
 		w.on("verify, the same", 0, "verify", "--table", "wide"),
-		w.on("explain, the same", 0, "explain", "-D", "wide", "-e", "SELECT "+joined("c%d", count)+" FROM t WHERE c1 = 3"),
+		w.on("explain, the same", 0, "explain", "-D", "wide", "-e", query),
 		w.on("ddl, the same", 2, "ddl", "-D", "wide", "-e", "ALTER TABLE t "+joined("MODIFY c%d BIGINT", count)),
 	}, err
 }
