@@ -3,6 +3,7 @@ package salvage
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -24,25 +25,31 @@ const (
 type evidence map[place]*sightings
 
 type sightings struct {
-	targets []*tally
+	targets []*tally  // in the order in which they were first compared
+	bySlot  []*tally  // the same, by Column.slot
+	parents []*Column // the targets that are likely
 	values  []string
 	echoes  []*Column // the other columns that had the same number, in each row
 	written int       // values
+	// numbers are the values above 0 that are not yet compared with the spans of the side. That costs as much for many
+	// as for one, so it waits until there are more than batch.
+	numbers []int64
+	batch   int
 }
 
 // tally compares the values of a place with the new ids of one column.
 type tally struct {
 	column    *Column
-	own       int      // ids that the same run had made
-	other     int      // ids that another run had made
-	early     int      // among the new ids by size, but not yet made: no client could have known them
-	beyond    int      // higher than all
-	below     int      // lower than all: old ids, perhaps
-	latest    []string // own ids that were the column's latest
-	lag       int64    // by how much all were behind the latest
-	ownValues []string
-	values    []string
-	telling   bool // one was too large to be an id by chance, or was no number
+	own       int     // ids that the same run had made
+	other     int     // ids that another run had made
+	early     int     // among the new ids by size, but not yet made: no client could have known them
+	beyond    int     // higher than all
+	below     int     // lower than all: old ids, perhaps
+	latest    []int32 // own ids that were the column's latest
+	lag       int64   // by how much all were behind the latest
+	ownValues []int32
+	values    []int32 // by side.numberOfValue, as are latest and ownValues
+	telling   bool    // one was too large to be an id by chance, or was no number
 	belief    belief
 }
 
@@ -54,11 +61,21 @@ const (
 )
 
 func (s *sightings) of(c *Column) *tally {
-	i := slices.IndexFunc(s.targets, func(t *tally) bool { return t.column == c })
-	if i < 0 {
-		i, s.targets = len(s.targets), append(s.targets, &tally{column: c})
+	if t := s.find(c); t != nil {
+		return t
 	}
-	return s.targets[i]
+	t := &tally{column: c}
+	s.bySlot = append(s.bySlot, make([]*tally, max(c.slot+1-len(s.bySlot), 0))...)
+	s.targets, s.bySlot[c.slot] = append(s.targets, t), t
+	return t
+}
+
+// find returns nil if no value was compared with the column, also for nil sightings.
+func (s *sightings) find(c *Column) *tally {
+	if s == nil || c.slot >= len(s.bySlot) {
+		return nil
+	}
+	return s.bySlot[c.slot]
 }
 
 // countsUp reports whether the values begin 1, 2, 3, as in texts that somebody has numbered.
@@ -81,20 +98,18 @@ const (
 
 // collect counts all mentions of a side, and gives each row those of its own that are wanted.
 func (e evidence) collect(own *side, keep wanted) {
-	latest, origins := map[*Column]int64{}, map[origin]int32{}
-	var m mention // one for all, so that its lists are used again
+	latest, origins := make([]int64, own.numbers.slots+1), map[origin]int32{}
+	var m mention // one for all, since each would be allocated
 	for _, r := range own.rows {
 		before := true
 		note := func(next mention) {
-			next.before, next.ids, next.gone = before, m.ids, m.gone
 			m = next
+			m.before = before
 			found := m.match(r)
-			if known := m.findIDs(r, found); m.written(r) {
-				counted := m
-				counted.ids = m.ids[:known]
-				e.count(own, latest, r, counted)
+			if m.written(r) {
+				e.count(own, latest, r, &m)
 			}
-			if keep == onlyRemoved || len(m.ids) == 0 {
+			if keep == onlyRemoved || isEmpty(m.ids) {
 				found.made = 0
 			}
 			if found.made != 0 || found.gone != 0 {
@@ -108,14 +123,21 @@ func (e evidence) collect(own *side, keep wanted) {
 		r.eachMention(r.After, note)
 		r.matches.to = small(own.matches.Len())
 		if d := own.idOf(r); d != nil {
-			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
+			latest[d.column.slot], _ = strconv.ParseInt(d.value, 10, 64)
 		}
+	}
+	for _, seen := range e {
+		seen.countMisses(own.spans)
+		seen.numbers, seen.batch = nil, 0
 	}
 }
 
-func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) {
+func (e evidence) count(own *side, latest []int64, r *row, m *mention) {
+	earlier := func(yield func(*id) bool) {
+		m.ids(func(d *id) bool { return m.existed(d) && yield(d) })
+	}
 	n, err := strconv.ParseInt(m.value, 10, 64)
-	if m.column.automatic() || (err != nil && len(m.ids) == 0) {
+	if m.column.automatic() || (err != nil && isEmpty(earlier)) {
 		return
 	}
 	if e[m.place] == nil {
@@ -127,23 +149,55 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 		mayRefer := c.integer && !c.automatic() && c != m.column
 		return !mayRefer || c.text(r.at(r.After, c.index)) != m.value
 	})
-	for _, d := range m.ids {
+	value := own.numberOfValue(m.made)
+	for d := range earlier {
 		t := seen.of(d.column)
 		t.telling = t.telling || err != nil
-		t.hit(m.value, n, latest[d.column], d.row.entry.run == r.entry.run)
-	}
-	for _, given := range own.spans {
-		if n > 0 && idIn(m.ids, given.column) == nil {
-			seen.of(given.column).miss(n, given)
+		t.hit(value, n, latest[d.column.slot], d.entry.run == r.entry.run)
+		// countMisses will count this number too, so that is taken back.
+		switch {
+		case n <= 0:
+		case err == nil:
+			t.early--
+		case own.spanOf[d.column] != nil: // it is too large for an int64
+			t.addMisses([]int64{n}, own.spanOf[d.column], -1)
 		}
+	}
+	if n > 0 {
+		seen.numbers = append(seen.numbers, n)
+	}
+	if len(seen.numbers) > seen.batch {
+		seen.countMisses(own.spans)
 	}
 }
 
-func remember(values []string, value string) []string {
+// numberOfValue takes the first id of a chain, or nil. A value has the same number on both sides, and no other has it.
+func (s *side) numberOfValue(first *id) int32 {
+	if first == nil {
+		return 0
+	}
+	if s.isLost {
+		return first.number
+	}
+	return cmp.Or(s.other.made.first[first.value], -first.number)
+}
+
+func (s *sightings) countMisses(spans []*span) {
+	if len(s.numbers) == 0 {
+		return
+	}
+	slices.Sort(s.numbers)
+	for _, given := range spans {
+		s.of(given.column).addMisses(s.numbers, given, 1)
+	}
+	s.numbers, s.batch = s.numbers[:0], len(spans)
+}
+
+func remember[T comparable](values []T, value T) []T {
 	return lists.AppendNew(values[:min(len(values), many)], value)
 }
 
-func (t *tally) hit(value string, n, latest int64, own bool) {
+func (t *tally) hit(value int32, n, latest int64, own bool) {
 	t.values, t.telling, t.lag = remember(t.values, value), t.telling || n >= large, t.lag+max(latest-n, 0)
 	if !own {
 		t.other++
@@ -155,15 +209,13 @@ func (t *tally) hit(value string, n, latest int64, own bool) {
 	}
 }
 
-func (t *tally) miss(n int64, given *span) {
-	switch {
-	case n < given.first:
-		t.below++
-	case n > given.last:
-		t.beyond++
-	default:
-		t.early++
-	}
+// addMisses counts each of some sorted numbers so many times.
+func (t *tally) addMisses(sorted []int64, given *span, times int) {
+	below := sort.Search(len(sorted), func(i int) bool { return sorted[i] >= given.first })
+	upToLast := sort.Search(len(sorted), func(i int) bool { return sorted[i] > given.last })
+	t.below += times * below
+	t.early += times * (upToLast - below)
+	t.beyond += times * (len(sorted) - upToLast)
 }
 
 func (t *tally) hits() int { return t.own + t.other }
@@ -171,25 +223,43 @@ func (t *tally) hits() int { return t.own + t.other }
 func (e evidence) judge() {
 	for p, seen := range e {
 		seen.judge(p)
+		seen.noteParents()
 	}
-	echoed := map[*tally]belief{}
+	echoed := map[*sightings]place{}
 	for p, seen := range e {
-		for _, t := range seen.targets {
-			if b, known := e.echoedBelief(seen, t.column); known && e.parentsOf(p) == nil {
-				echoed[t] = b
-			}
+		if from := e.echoOf(seen); from != nil && e.parentsOf(p) == nil {
+			echoed[seen] = place{column: from}
 		}
 	}
-	for t, b := range echoed {
+	beliefs := map[*tally]belief{} // one echo may repeat another, so none is changed before all are known
+	for seen, from := range echoed {
+		for _, t := range seen.targets {
+			beliefs[t] = min(e.belief(from, t.column), likely)
+		}
+	}
+	for t, b := range beliefs {
 		t.belief = b
+	}
+	for seen := range echoed {
+		seen.noteParents()
+	}
+}
+
+func (s *sightings) noteParents() {
+	s.parents = nil
+	for _, t := range s.targets {
+		if t.belief == likely {
+			s.parents = append(s.parents, t.column)
+		}
 	}
 }
 
 // judge keeps the best explanation of a place. If it seems to refer to two tables in turn, neither is likely.
 func (s *sightings) judge(p place) {
 	var best *tally
+	countsUp := s.countsUp()
 	for _, t := range s.targets {
-		t.belief = t.judge(p, s.countsUp())
+		t.belief = t.judge(p, countsUp)
 		isGuess := t.column == p.column.parent && p.isWhole() && !p.column.declared
 		if isGuess && t.early > t.hits() {
 			p.column.parent = nil
@@ -216,15 +286,15 @@ func (t *tally) alternatesWith(other *tally) bool {
 	return t.outranks(other) && len(other.latest) >= several && t.lag > 0
 }
 
-// echoedBelief takes a place that always repeats a reference of its row for the same reference.
-func (e evidence) echoedBelief(seen *sightings, target *Column) (b belief, known bool) {
-	for _, c := range seen.echoes {
-		refers := func(t *tally) bool { return e.belief(place{column: c}, t.column) >= likely }
-		if len(seen.values) >= several && slices.ContainsFunc(seen.targets, refers) {
-			return min(e.belief(place{column: c}, target), likely), true
-		}
+// echoOf returns the reference of its row that a place always repeats, or nil. It is taken for the same reference.
+func (e evidence) echoOf(seen *sightings) *Column {
+	if len(seen.values) < several {
+		return nil
 	}
-	return unrelated, false
+	return lists.Find(seen.echoes, func(c *Column) bool {
+		isTarget := func(parent *Column) bool { return seen.find(parent) != nil }
+		return slices.ContainsFunc(e.parentsOf(place{column: c}), isTarget)
+	})
 }
 
 // outranks prefers the column that explains more values, and then the one whose ids were younger: a table that grows
@@ -270,44 +340,40 @@ func (t *tally) isSupported(p place) bool {
 
 // tally returns an empty one if no value of the place was compared with the column.
 func (e evidence) tally(p place, target *Column) *tally {
-	if e[p] == nil {
-		return &tally{column: target}
+	if t := e[p].find(target); t != nil {
+		return t
 	}
-	return e[p].of(target)
+	return &tally{column: target}
 }
 
 func (e evidence) written(p place) int { return cmp.Or(e[p], &sightings{}).written }
 
-func (e evidence) belief(p place, target *Column) belief {
-	known := p.column.parent != nil && p.pattern == ""
+func (e evidence) belief(p place, target *Column) belief { return e[p].belief(p, target) }
+
+// belief may be asked of nil sightings.
+func (s *sightings) belief(p place, target *Column) belief {
+	known := p.column.parent != nil && p.isWhole()
 	switch {
 	case known && p.column.parent == target:
 		return certain
-	case known || p.column.automatic():
+	case known:
 		return unrelated
-	case e[p] != nil:
-		for _, t := range e[p].targets {
-			if t.column == target {
-				return t.belief
-			}
-		}
+	}
+	if t := s.find(target); t != nil {
+		return t.belief
 	}
 	return unrelated
 }
 
 // parentsOf returns the columns to which a place likely refers.
-func (e evidence) parentsOf(p place) (parents []*Column) {
+func (e evidence) parentsOf(p place) []*Column {
 	if p.column.parent != nil && p.isWhole() {
 		return []*Column{p.column.parent}
 	}
 	if seen := e[p]; seen != nil {
-		for _, t := range seen.targets {
-			if t.belief == likely {
-				parents = append(parents, t.column)
-			}
-		}
+		return seen.parents
 	}
-	return parents
+	return nil
 }
 
 // mayReferToOld is for a row of before the split, of which the values that were written say little.
@@ -321,7 +387,7 @@ func (e evidence) mayReferToOld(p place, target *Column) bool {
 	if isOwn || !p.isWhole() || p.isQuantity() {
 		return false
 	}
-	if seen := e[p]; seen != nil && seen.of(target).early > 0 {
+	if t := e[p].find(target); t != nil && t.early > 0 {
 		return false
 	}
 	isFlag := strings.HasPrefix(c.Type, "tinyint") && c.Type != target.Type

@@ -45,10 +45,15 @@ func NewStudy(saved *Saved) *Study {
 	for _, t := range slices.Concat(s.Kept.Transactions, s.Lost.Transactions) {
 		s.noteStatements(t)
 	}
+	for _, d := range s.Tables {
+		for _, c := range d.Columns {
+			c.slot = 0 // an earlier study may have given it one
+		}
+	}
 	numbers := &keyNumbers{byValue: map[tableKey]map[string]key{}}
 	s.lost = s.newDecoder().side(s.Lost.Transactions, numbers)
 	s.kept = s.newDecoder().side(s.Kept.Transactions, numbers)
-	s.lost.other, s.kept.other = s.kept, s.lost
+	s.lost.other, s.kept.other, s.lost.isLost = s.kept, s.lost, true
 	numbers.forgetValues(s.Tables)
 	s.lost.noteChanges()
 	s.kept.noteChanges()
@@ -132,8 +137,11 @@ func (s *Study) findPassing() {
 func (r *row) referredKeys() []key {
 	keys := r.parentKeys()
 	for m := range r.mentions() {
-		for _, d := range m.ids {
-			if d.column != m.column && !m.column.automatic() {
+		if m.column.automatic() {
+			continue
+		}
+		for d := range m.ids {
+			if d.column != m.column {
 				keys = append(keys, d.row.keys()...)
 			}
 		}
@@ -165,9 +173,12 @@ func (s *Study) noteStatements(t *writeset.Transaction) {
 
 func (s *Study) hasParentInRun(r *row) bool {
 	for m := range r.mentions() {
-		for _, d := range m.ids {
-			inRun := d.row != r && d.row.entry.run == r.entry.run && d.column != m.column
-			if inRun && s.evidence.belief(m.place, d.column) >= likely {
+		for _, c := range s.evidence.parentsOf(m.place) {
+			d := m.idIn(c)
+			if d == nil || d.row == r || c == m.column {
+				continue
+			}
+			if d.row.entry.run == r.entry.run {
 				return true
 			}
 		}

@@ -233,7 +233,7 @@ func (f *file) floods(e *event) bool {
 		return false
 	}
 	key := errorlog.Shape(e.Text)
-	if len(f.flood) > maxShapes {
+	if f.flood[key] == nil && len(f.flood) > maxShapes {
 		key = "" // all others
 	}
 	first := f.flood[key]
@@ -242,6 +242,10 @@ func (f *file) floods(e *event) bool {
 		return false
 	}
 	first.more, first.until = first.more+1, e.At
+	// The others may hide a flood of their own, which a new start gives a place. Each takes more errors than the last.
+	if key == "" && first.more > f.troubles/10 {
+		clear(f.flood)
+	}
 	return true
 }
 
