@@ -63,7 +63,7 @@ func (s *Server) read(ctx context.Context, q longterm.Query, known hosts) ([]lon
 	defer stop()
 	step := min(q.Step, 6*time.Hour) // A gauge is read at one moment of each step.
 	step *= time.Duration(1 + int(q.To.Sub(q.From)/step)*len(series)*len(q.Nodes)/maxPoints)
-	var parts []string
+	parts := make([]string, 0, len(series))
 	for _, one := range series {
 		query := fmt.Sprintf(one.query, selector(known), max(leastWindow, int(step.Minutes())))
 		parts = append(parts, fmt.Sprintf(`label_replace(%s, "galeratop", "%s", "", "")`, query, one.name))

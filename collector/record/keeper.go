@@ -30,7 +30,7 @@ func Keep(ctx context.Context, recording string, private bool, warn func(error))
 	k := &Keeper{longterm.NewSummarizer(private), make(chan *longterm.Interval, waiting), make(chan struct{})}
 	failing := false
 	write := func(minute *longterm.Interval) {
-		err := w.Add(minute)
+		err := w.Add(minute) //nolint:contextcheck // the last minute is written after Ctrl-C
 		if err != nil && !failing {
 			warn(fmt.Errorf("the summary has a gap: %w", err))
 		}

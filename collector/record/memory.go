@@ -155,10 +155,14 @@ func share(s, before *model.Sample) (size int) {
 	if ids := s.Slow.OSThreads; ids != nil && ids != before.Slow.OSThreads {
 		size += 32 * len(ids.Of)
 	}
+	return size + sizeOfLocks(s, before) + sizeOfAccounts(s, before) + shareDigests(s, before.Slow.Digests)
+}
+
+func sizeOfAccounts(s, before *model.Sample) int {
 	if counts := s.Slow.Accounts; counts != nil && counts != before.Slow.Accounts {
-		size += memberSize * len(counts.Of)
+		return memberSize * len(counts.Of)
 	}
-	return size + sizeOfLocks(s, before) + shareDigests(s, before.Slow.Digests)
+	return 0
 }
 
 // digestsApart is the least time between two kept readings of digests. An open pane reads them far more often.

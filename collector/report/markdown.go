@@ -25,9 +25,7 @@ func (r *Report) Markdown(out io.Writer) error {
 	}
 	bullets(&b, r.Topology)
 	bullets(&b, r.Backups)
-	if r.Period != nil {
-		r.Period.markdown(&b)
-	}
+	r.Period.markdown(&b)
 	if now := r.ClusterItems(); len(now) > 0 {
 		b.WriteString("\n## The cluster\n")
 		for i := range now {

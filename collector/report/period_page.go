@@ -107,7 +107,11 @@ func (part periodPart) html() g.Node {
 	}
 }
 
+// markdown writes nothing for nil.
 func (p *Period) markdown(b *strings.Builder) {
+	if p == nil {
+		return
+	}
 	fmt.Fprintf(b, "\n## %s\n\n%s\n", p.title(), p.Summary())
 	for _, part := range p.parts() {
 		fmt.Fprintf(b, "\n### %s\n\n", part.title)

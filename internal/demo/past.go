@@ -120,7 +120,12 @@ func (p *Past) Read(ctx context.Context, q longterm.Query) (all []longterm.Inter
 // Interval returns a minute, an hour or a day, unless it lies in a gap.
 func (p *Past) Interval(from time.Time, length time.Duration) (in longterm.Interval, recorded bool) {
 	if length > time.Hour {
-		hours, _ := p.Read(context.Background(), longterm.Query{From: from, To: from.Add(length), Step: time.Hour})
+		var hours []longterm.Interval
+		for at := from; at.Before(from.Add(length)); at = at.Add(time.Hour) {
+			if hour, recorded := p.Interval(at, time.Hour); recorded {
+				hours = append(hours, hour)
+			}
+		}
 		return longterm.Sum(hours), len(hours) > 0
 	}
 	for i, gap := range p.gaps {
