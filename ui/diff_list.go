@@ -32,8 +32,7 @@ func (m *diffMode) list(width int) (lines []string) {
 	if r.Before == 0 || r.After == 0 {
 		text := "The load cannot be compared: nothing is remembered on one side of this moment."
 		if m.usesHistory() {
-			text = "The load cannot be compared: one period has no whole minute in the history, or no whole hour if it " +
-				"is over two weeks old. + makes it longer."
+			text = "The load cannot be compared, since one period is missing: " + r.Reach + "."
 		}
 		return s.AppendWrapped(lines, s.St.Warn, text, width)
 	}

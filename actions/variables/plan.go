@@ -335,11 +335,6 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 		p.AddEffect("It takes effect only by a restart. Nothing is changed yet: the plan of the rolling restart comes next.")
 	}
 	c.describeValues(p)
-	if c.subject.name == "performance_schema" && model.ParseFlag(c.subject.value) == model.On {
-		// docs/dev/performance.md has the method.
-		p.AddEffect("Calls, time and errors are then counted by statement. On MariaDB 10.11 that took about 100 MB more " +
-			"memory, and 10 to 30 microseconds of CPU for each statement: about a tenth more for a mixed load.")
-	}
 	c.describeFiles(p)
 	c.nameOutsiders(p)
 	statements := c.statements(p)

@@ -106,6 +106,9 @@ func (c *Cadence) DueForHistory(needed model.Subject, sample *model.Sample, befo
 	if needed&model.SubjectHistory == 0 || c.History == 0 || sample == nil || piledUp(sample) {
 		return false
 	}
+	if c.Prompted != nil && c.Prompted(sample, before) { // What a restart has changed is dated by this reading.
+		return true
+	}
 	return now.Sub(before.At) >= max(c.History, historyFactor*before.Took)
 }
 

@@ -55,7 +55,8 @@ func takeIn(ctx context.Context, r *Reader, w *SummaryWriter, private bool, writ
 	w.Lazy = true
 	defer func() { w.Lazy = false }()
 	_ = r.summarize(ctx, w.End().Add(time.Nanosecond), time.Time{}, private, write) // What is damaged stays a gap.
-	return ctx.Err() == nil || !w.End().Before(r.End())
+	cancelledEarly := ctx.Err() != nil && w.End().Before(r.End())
+	return !cancelledEarly
 }
 
 // Add counts a snapshot.

@@ -53,7 +53,8 @@ func AppendSummary(recording string) (*SummaryWriter, error) {
 	if err != nil {
 		return nil, err
 	}
-	w.share(w.dir, like.Mode().Perm()|like.Mode().Perm()&0o444>>2)
+	searchable := (like.Mode().Perm() & 0o444) >> 2 // by whoever may read
+	w.share(w.dir, like.Mode().Perm()|searchable)
 	for _, day := range slices.Backward(minutes.list(entries)) {
 		if parts := partsOf(minutes.path(w.dir, day)); len(parts) > 0 && !day.After(time.Now()) {
 			w.last = parts[len(parts)-1].head
@@ -95,7 +96,7 @@ func (w *SummaryWriter) Add(minute *longterm.Interval) error {
 	if hasEnded(days) {
 		failed = cmp.Or(failed, w.sumUp(days, hours))
 	}
-	if failed == nil || !hasEnded(hours) { // or else the next minute tries again
+	if failed == nil { // or else the next minute tries again
 		w.last = head{From: minute.From, To: minute.To}
 	}
 	return cmp.Or(w.append(minutes, minute), failed)

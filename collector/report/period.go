@@ -27,6 +27,7 @@ type Period struct {
 	Served    model.Real      `json:"writes_served_share"`
 	Seen      float64         `json:"seen_s"`
 	Stopped   float64         `json:"writes_stopped_s"`
+	Silent    float64         `json:"no_answer_s"` // in which no node answered the recorder; no part of Seen
 	Incidents []model.Event   `json:"incidents"`
 	Edits     []longterm.Edit `json:"changes"`
 	// Growth is nil unless the sizes were read on two days.
@@ -79,6 +80,7 @@ func PeriodOf(ctx context.Context, source longterm.Source, span changes.Span) (*
 	p := &Period{From: sum.From, To: sum.To, Edits: longterm.Settled(sum.Edits), Incidents: sum.Incidents}
 	for i := range all { // The sums of a quarter are too large for float32.
 		p.Seen, p.Stopped = p.Seen+float64(all[i].Watched-all[i].Unseen), p.Stopped+float64(all[i].Stopped)
+		p.Silent += float64(all[i].Unseen)
 	}
 	p.Served = model.Real{V: max(0, 1-p.Stopped/max(p.Seen, 1)), Known: p.Seen > 0}
 	slices.Reverse(p.Incidents)
@@ -90,9 +92,8 @@ func PeriodOf(ctx context.Context, source longterm.Source, span changes.Span) (*
 	for _, r := range dearer {
 		p.Dearer = append(p.Dearer, Dearer{r.Name, r.Change, r.From, r.Accounts, costOf(r.Before), costOf(r.After)})
 	}
-	last, err4 := source.Read(ctx, longterm.WorkOf(sum.To.Add(-2*time.Hour), sum.To))
-	isCounted := func(s longterm.Statement) bool { return s.Calls > 0 }
-	p.Compared, p.Counted = compared, slices.ContainsFunc(longterm.SumWork(last).Statements, isCounted)
+	work, err4 := source.Read(ctx, longterm.WorkOf(sum.From, sum.To))
+	p.Compared, p.Counted = compared, new(longterm.SumWork(work)).Counted()
 	if !p.Counted {
 		p.rises = risesIn(ctx, source, span)
 	}
@@ -162,7 +163,7 @@ func (p *Period) title() string {
 // Summary says for how much of the time writes were served.
 func (p *Period) Summary() string {
 	const digits = 1e5 // It is rounded down, so that only no stop at all gives 100%.
-	seconds := func(s float64) string { return humanize.Roughly(time.Duration(s * float64(time.Second))) }
+	seconds := func(s float64) string { return humanize.Span(time.Duration(s * float64(time.Second))) }
 	text := "It is unknown whether writes were served."
 	if p.Served.Known {
 		percent := math.Floor(p.Served.V*digits) * 100 / digits
@@ -172,8 +173,11 @@ func (p *Period) Summary() string {
 		}
 		text += "."
 	}
-	if unseen := p.To.Sub(p.From).Seconds() - p.Seen; unseen >= 60 {
-		text += " Nothing is known of another " + seconds(unseen) + "."
+	if p.Silent >= 1 {
+		text += " For another " + seconds(p.Silent) + ", no node answered: writes may have stopped then too."
+	}
+	if gaps := p.To.Sub(p.From).Seconds() - p.Seen - p.Silent; gaps >= 10 {
+		text += " The recorder did not run for " + seconds(gaps) + "."
 	}
 	return text + " There " + humanize.Agree(len(p.Incidents), "was ", "were ") +
 		humanize.Count(len(p.Incidents), "incident") + "."
@@ -199,7 +203,11 @@ func (p *Period) parts() []periodPart {
 		if e.Setting != "" {
 			what = e.Setting + " = " + cmp.Or(e.Is, "''") + ", was " + cmp.Or(e.Was, "''")
 		}
-		edits.rows = append(edits.rows, []string{e.To.Local().Format(minuteLayout), humanize.And(e.Nodes), what})
+		when := e.To.Local().Format(minuteLayout)
+		if e.To.Sub(e.From) > 2*time.Minute {
+			when = e.From.Local().Format(minuteLayout) + " to " + when
+		}
+		edits.rows = append(edits.rows, []string{when, humanize.And(e.Nodes), what})
 	}
 	all := []periodPart{incidents, p.dearerPart(), edits, p.growthPart()}
 	for i := range all {

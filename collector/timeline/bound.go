@@ -30,8 +30,11 @@ func ParseBound(text string) (Bound, error) {
 		}
 	}
 	span := strings.TrimPrefix(strings.TrimSuffix(text, " ago"), "-")
-	if days, err := strconv.ParseUint(strings.TrimSuffix(span, "d"), 10, 16); err == nil && strings.HasSuffix(span, "d") {
-		span = strconv.FormatUint(days*24, 10) + "h"
+	for unit, hours := range map[string]uint64{"d": 24, "w": 7 * 24} {
+		number, has := strings.CutSuffix(span, unit)
+		if count, err := strconv.ParseUint(number, 10, 16); has && err == nil {
+			span = strconv.FormatUint(count*hours, 10) + "h"
+		}
 	}
 	if back, err := time.ParseDuration(span); err == nil && back >= 0 {
 		return Bound{text: text, back: back}, nil

@@ -198,6 +198,9 @@ func (p *Past) addStatements(in *longterm.Interval, traffic float64, random *ran
 	in.Work = longterm.SumWork([]longterm.Interval{*in})
 }
 
+// Each hour has its peak in the same minute.
+const busiestMinute, peakFactor = 23 * time.Minute, 1.2
+
 func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 	var all longterm.Statement
 	for _, s := range in.Statements {
@@ -205,7 +208,7 @@ func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 		all.Examined, all.Changed = all.Examined+s.Examined, all.Changed+s.Changed
 	}
 	each := func(sum float32) float64 { return float64(sum/in.Covered) / float64(len(p.Nodes)) }
-	cpu, age := 0.24*traffic, p.End.Sub(in.From).Hours()/24
+	cpu, age := 0.2*traffic, p.End.Sub(in.From).Hours()/24
 	means := map[metrics.Metric]float64{
 		metrics.Questions: each(all.Calls), metrics.Replicated: each(all.Changed), metrics.Failed: each(all.Failed),
 		metrics.Received: each(all.Changed) * float64(len(p.Nodes)-1), metrics.RowsRead: each(all.Examined),
@@ -219,7 +222,7 @@ func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 	for m, mean := range means {
 		v := longterm.Value{Mean: float32(mean), Seconds: in.Watched}
 		if in.Watched > 60 {
-			v.Peak, v.PeakAt = v.Mean*1.2, in.From.Add(23*time.Minute).Unix()
+			v.Peak, v.PeakAt = v.Mean*peakFactor, in.From.Add(busiestMinute).Unix()
 		}
 		if m == metrics.DiskUsed {
 			v.Peak = min(v.Peak, v.Mean)
@@ -229,6 +232,13 @@ func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 	in.Nodes = map[string]longterm.Values{}
 	for _, name := range p.Nodes {
 		in.Nodes[name] = values
+	}
+	if in.Watched > 60 {
+		from := in.From.Add(busiestMinute)
+		in.Busiest = &longterm.Interval{From: from, To: from.Add(time.Minute), Watched: 60}
+		in.Busiest.Work = longterm.Work{Covered: in.Covered, Statements: in.Statements}
+		p.addValues(in.Busiest, traffic*peakFactor)
+		in.Busiest.Work = longterm.Work{}
 	}
 }
 

@@ -72,6 +72,8 @@ type Report struct {
 	Counted       bool          // the servers counted the statements; otherwise they were sampled
 	// Unexplained is true if more rows are read, and no statement is even suspected yet.
 	Unexplained bool
+	// Reach says what the history covers, if it lacks one of the periods.
+	Reach string
 	// Incidents are those of the history. The console has its own events for what it remembers.
 	Incidents []model.Event
 }
@@ -88,7 +90,6 @@ func Across(past Past, oldest, moment, until time.Time, recent []*model.Snapshot
 	counted := earlier.countable() && later.countable()
 	before, after := earlier.period(past, counted), later.period(past, counted)
 	r := compare(before, after)
-	r.Counted = counted
 	if hasUnexplainedReads(r.Rows) {
 		r.addSuspect(before, after, recent)
 	}
@@ -99,7 +100,7 @@ func Across(past Past, oldest, moment, until time.Time, recent []*model.Snapshot
 
 func compare(before, after *period) *Report {
 	seconds := func(p *period) time.Duration { return time.Duration(p.seconds * float64(time.Second)) }
-	r := &Report{Before: seconds(before), After: seconds(after), Counted: before.isCounted() && after.isCounted()}
+	r := &Report{Before: seconds(before), After: seconds(after), Counted: before.counted && after.counted}
 	for _, row := range slices.Concat(statements(before, after), accounts(before, after), rates(before, after)) {
 		switch {
 		case row.Change.Certain():
@@ -111,8 +112,6 @@ func compare(before, after *period) *Report {
 	slices.SortFunc(r.Unsure, byCost)
 	return r
 }
-
-func (p *period) isCounted() bool { return !p.mayMiss || p.whole().AllCalls > 0 }
 
 func editsIn(snapshots iter.Seq[*model.Snapshot]) []longterm.Edit {
 	var editor longterm.Editor

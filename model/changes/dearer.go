@@ -15,7 +15,6 @@ import (
 //
 // Each day is compared with the same day a week before, so that neither the hour nor the weekday passes for a change.
 func Dearer(ctx context.Context, source longterm.Source, whole Span) (found []Row, compared bool, err error) {
-	const lasting = 3 // days; one that is dear by itself may be a sale, or follow a holiday
 	s := scan{ctx: ctx, source: source, periods: map[Span]*period{}}
 	var days []comparedDay
 	for _, span := range daysOf(whole) {
@@ -28,16 +27,16 @@ func Dearer(ctx context.Context, source longterm.Source, whole Span) (found []Ro
 		if i > 0 {
 			since = days[i-1].From
 		}
-		for _, row := range day.worse {
-			ends := func(next comparedDay) bool { return !slices.ContainsFunc(next.worse, row.isSameChange) }
-			isKnown := func(o Row) bool { return o.Name == row.Name && !o.To.Before(day.baseline.From) }
-			if slices.ContainsFunc(days[i:min(i+lasting, len(days))], ends) || slices.ContainsFunc(found, isKnown) {
+		for _, first := range day.worse {
+			// A change stands out for as long as the baseline is from before it.
+			isKnown := func(o Row) bool { return o.Name == first.Name && !o.To.Before(day.baseline.From) }
+			row, lasts := lasting(first, days[i:])
+			if !lasts || slices.ContainsFunc(found, isKnown) {
 				continue
 			}
-			if next := i + 1; next < len(days) && days[next].baseline.To.Before(day.From) { // It has the whole effect.
-				row = days[next].worse[slices.IndexFunc(days[next].worse, row.isSameChange)]
-			}
-			began, _ := onset(s.read(longterm.WorkOf(since, day.To), true), &row)
+			q := longterm.WorkOf(since, day.To)
+			q.Step = min(q.Step, time.Hour)
+			began, _ := onset(s.read(q), &row)
 			row.From, row.To = cmp.Or(began, day.From), day.To
 			found = append(found, row)
 		}
@@ -47,8 +46,22 @@ func Dearer(ctx context.Context, source longterm.Source, whole Span) (found []Ro
 	return found, len(days) > 0, s.err
 }
 
-// isSameChange allows for a statement that is new in one comparison, and only busier in the next.
-func (r Row) isSameChange(o Row) bool { return r.Name == o.Name }
+// lasting reports whether a statement stays worse on the days that follow the first. One dear day may be a sale, or
+// follow a holiday. It returns the figures of the second day if it can, since the first has only a part of the effect.
+func lasting(first Row, days []comparedDay) (Row, bool) {
+	const leastDays = 3
+	figures := first
+	for i, day := range days[:min(leastDays, len(days))] {
+		at := slices.IndexFunc(day.worse, func(r Row) bool { return r.Name == first.Name })
+		if at < 0 {
+			return first, false
+		}
+		if i == 1 && day.baseline.To.Before(days[0].From) {
+			figures = day.worse[at]
+		}
+	}
+	return figures, true
+}
 
 // daysOf cuts a period at the midnights that leave half a day at its ends.
 func daysOf(whole Span) (days []Span) {
@@ -75,14 +88,7 @@ type scan struct {
 	err     error
 }
 
-// read takes a whole day in one piece, unless fine is set.
-func (s *scan) read(q longterm.Query, fine bool) []longterm.Interval {
-	switch {
-	case fine:
-		q.Step = min(q.Step, time.Hour)
-	case q.Step == time.Hour:
-		q.Step = longterm.Day
-	}
+func (s *scan) read(q longterm.Query) []longterm.Interval {
 	all, err := s.source.Read(s.ctx, q)
 	s.err = cmp.Or(s.err, err)
 	return all
@@ -94,7 +100,7 @@ func (s *scan) period(span Span) *period {
 	if p, known := s.periods[span]; known {
 		return p
 	}
-	p := periodOf(s.read(longterm.WorkOf(span.From, span.To), false), span)
+	p := periodOf(s.read(longterm.Query{From: span.From, To: span.To, Step: longterm.Day, Work: true}), span)
 	if p.seconds < most*(span.Length()-2*time.Minute).Seconds() || p.seconds == 0 {
 		p = nil
 	}
@@ -122,7 +128,7 @@ func (s *scan) compare(span Span) (day comparedDay, ok bool) {
 
 // standingOut returns the statements that got worse, and not just along with all others, as when more visitors come.
 func standingOut(rows []Row) (worse []Row) {
-	const apart = 1.5
+	const apart, leastCalls = 1.5, 5 // Fewer calls are somebody's own query, and no change of the application.
 	growth := func(r *Row) float64 {
 		if r.Before.Sampled || r.After.Sampled {
 			return r.After.Load() / r.Before.Load()
@@ -141,7 +147,9 @@ func standingOut(rows []Row) (worse []Row) {
 		usual = growths[(len(growths)-1)/2]
 	}
 	for i := range rows {
-		if r := &rows[i]; r.Change.Worse() && (r.Change != topsql.Busier || growth(r) >= apart*usual) {
+		r := &rows[i]
+		alongWithAll := r.Change == topsql.Busier && growth(r) < apart*usual
+		if r.Change.Worse() && r.After.Calls >= leastCalls && !alongWithAll {
 			worse = append(worse, *r)
 		}
 	}

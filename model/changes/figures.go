@@ -34,12 +34,25 @@ func statements(before, after *period) (rows []Row) {
 		row.Before, was = before.usageOf(group[0], all[0])
 		row.After, is = after.usageOf(group[1], all[1])
 		row.Change, row.Graph = topsql.Compare(row.Before, row.After), slices.Concat(was, is)
+		if before.counted != after.counted && row.Change != topsql.Failing && !row.showsInSamples() {
+			row.Change = topsql.TooFew
+		}
+		if row.Change == topsql.Failing { // Its time may fall, since a call that fails does less.
+			row.Graph = nil
+		}
 		if row.Change.Worse() {
 			row.Accounts = accountsOf(&row, slices.Concat(group[1], group[0]), before, after)
 		}
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// showsInSamples reports whether one sample a second would have caught a statement, so that it has not just come or
+// gone with the counters.
+func (r *Row) showsInSamples() bool {
+	const leastSightings = 10
+	return max(r.Before.Load(), r.After.Load())*min(r.Before.Length, r.After.Length) >= leastSightings
 }
 
 // keysOf gives one key to a statement of which samples have read only the start, and to all that begin like it. How

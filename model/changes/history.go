@@ -42,6 +42,9 @@ func Between(ctx context.Context, source longterm.Source, before, after Span) (*
 			row.From, row.To = onset(slices.Concat(earlier, later), row)
 		}
 	}
+	if r.Before == 0 || r.After == 0 {
+		r.Reach = longterm.Reach(ctx, source, time.Now())
+	}
 	events := longterm.Sum(since)
 	r.Incidents = events.Incidents
 	r.addEdits(events.Edits, before.To.Add(-time.Minute)) // People know the time of a deploy to the minute at best.
@@ -50,7 +53,7 @@ func Between(ctx context.Context, source longterm.Source, before, after Span) (*
 
 func periodOf(all []longterm.Interval, span Span) *period {
 	p, work := newPeriod(), longterm.SumWork(all)
-	p.seconds, p.mayMiss = float64(work.Covered), work.MayMiss()
+	p.seconds, p.mayMiss, p.counted = float64(work.Covered), work.MayMiss(), work.Counted()
 	byText := map[string]*use{}
 	p.statements = make([]use, len(work.Statements))
 	for i := range work.Statements {

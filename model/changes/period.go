@@ -13,6 +13,7 @@ import (
 type period struct {
 	seconds    float64 // that statements were watched, without the pauses of a recording
 	mayMiss    bool    // a statement can have run without being listed
+	counted    bool    // the servers counted calls and errors
 	statements []use
 	accounts   map[string]*accountUse
 	rates      map[nodeRate]*series

@@ -55,7 +55,8 @@ func (r *remembered) countable() bool {
 // period adds it up. Counts are taken from the first reading to the last, so that none reaches across the moment.
 func (r *remembered) period(past Past, counted bool) *period {
 	p, top, course := newPeriod(), topsql.NewPeriod(), topsql.NewCourse(Steps)
-	top.Past = !counted
+	top.Past, p.counted = !counted, counted
+	// Samples are taken for each step. Counters need the whole period, so the first has no baseline for them.
 	sampled, counts := longterm.Accounts{From: r.to.Add(time.Hour)}, longterm.Accounts{From: r.from}
 	step, finished := 0, map[string]bool{}
 	endStep := func() {

@@ -3,6 +3,7 @@ package longterm
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lists"
@@ -34,6 +35,14 @@ func (e *Edit) subject() [5]string { return [5]string{e.Setting, e.Was, e.Is, e.
 
 func (e *Edit) near(o *Edit) bool { return o.From.Sub(e.To) < sameEdit && e.From.Sub(o.To) < sameEdit }
 
+// isSending reports whether it only says that a client of a node has changed a schema.
+func (e *Edit) isSending() bool { return e.Setting == "" && e.Statement == "" && e.Verb == "" }
+
+// saysMoreThan compares two reports of schema changes.
+func (e *Edit) saysMoreThan(o *Edit) bool {
+	return (e.Statement != "" && o.Statement == "") || (e.Verb != "" && o.isSending())
+}
+
 // weight prefers settings, since an application may create and drop tables all day.
 func (e *Edit) weight() float32 {
 	switch {
@@ -59,6 +68,9 @@ func (e Edit) printable() Edit {
 // addEdit merges the reports that several nodes, or several samples, give of one change.
 func addEdit(all []Edit, next Edit) []Edit {
 	const recent = 200
+	if next.isSending() { // Its node and its exact time are what it has to tell.
+		return append(all, next)
+	}
 	for i := len(all) - 1; i >= max(len(all)-recent, 0); i-- {
 		known := &all[i]
 		if known.subject() != next.subject() || !known.near(&next) {
@@ -75,15 +87,16 @@ func addEdit(all []Edit, next Edit) []Edit {
 // Settled returns each change once, the newest first. What only a counter shows of a schema change is joined to the
 // report that says more of it.
 func Settled(reports []Edit) (edits []Edit) {
-	detail := func(e *Edit) int { return 2*min(len(e.Statement), 1) + min(len(e.Verb), 1) }
-	counted := slices.DeleteFunc(slices.Clone(reports), func(e Edit) bool { return e.Setting != "" || detail(&e) > 0 })
 	for _, e := range reports {
-		saysMore := func(o Edit) bool { return detail(&o) > detail(&e) && o.near(&e) }
-		if e.Setting == "" && e.Statement == "" && slices.ContainsFunc(reports, saysMore) {
+		repeats := func(o Edit) bool { return o.saysMoreThan(&e) && o.near(&e) }
+		followsSwitch := func(o Edit) bool { return o.Setting == "performance_schema" && o.near(&e) }
+		switch {
+		case e.Setting == "" && slices.ContainsFunc(reports, repeats):
 			continue
-		}
-		if e.Nodes == nil {
-			e.Nodes = senderOf(&e, counted)
+		case strings.HasPrefix(e.Setting, "performance_schema_") && slices.ContainsFunc(reports, followsSwitch):
+			continue // The server sizes these by itself.
+		case e.Nodes == nil:
+			e.Nodes = senderOf(&e, reports)
 		}
 		edits = append(edits, e)
 	}
@@ -94,10 +107,10 @@ func Settled(reports []Edit) (edits []Edit) {
 }
 
 // senderOf returns the node whose clients changed a schema at that time, unless those of several did.
-func senderOf(e *Edit, counted []Edit) (nodes []string) {
-	for i := range counted {
-		if counted[i].near(e) {
-			nodes = append(nodes, counted[i].Nodes...)
+func senderOf(e *Edit, reports []Edit) (nodes []string) {
+	for i := range reports {
+		if o := &reports[i]; o.isSending() && !o.From.After(e.To) && !e.From.After(o.To) {
+			nodes = append(nodes, o.Nodes...)
 		}
 	}
 	if nodes = slices.Compact(slices.Sorted(slices.Values(nodes))); len(nodes) != 1 {

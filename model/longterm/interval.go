@@ -27,7 +27,7 @@ type Interval struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 	// Watched is the seconds that snapshots stand for. In Stopped of them no write could succeed, and in Unseen no node
-	// answered, so that this is unknown.
+	// answered or was known to be down.
 	Watched float32 `json:"watched_s"`
 	Stopped float32 `json:"stopped_s,omitempty"`
 	Unseen  float32 `json:"unseen_s,omitempty"`
@@ -86,8 +86,10 @@ func (i *Interval) Total(m metrics.Metric) (sum model.Real) {
 // Work is what the clients had the cluster do.
 type Work struct {
 	// Covered is the seconds that the figures stand for. In Blind of them, a statement could run without being listed.
+	// In Uncounted of those, a node had no counters.
 	Covered    float32     `json:"covered_s"`
 	Blind      float32     `json:"blind_s,omitempty"`
+	Uncounted  float32     `json:"uncounted_s,omitempty"`
 	Statements []Statement `json:"statements,omitempty"`
 	Accounts   []Account   `json:"accounts,omitempty"`
 }
@@ -97,6 +99,9 @@ const mostly = 0.25
 
 // MayMiss reports whether a statement can have run without being listed.
 func (w *Work) MayMiss() bool { return w.Blind > mostly*w.Covered }
+
+// Counted reports whether the nodes counted calls and errors, for nearly all of the time.
+func (w *Work) Counted() bool { return w.Covered > 0 && w.Uncounted <= mostly*w.Covered }
 
 // Statement is the calls of one normal form, on all nodes.
 type Statement struct {

@@ -62,6 +62,17 @@ func (l List) Read(_ context.Context, q Query) ([]Interval, error) {
 	return slices.DeleteFunc(slices.Clone(l[firstAfter(l, q.From):min(firstAfter(l, q.To)+1, len(l))]), outside), nil
 }
 
+// Reach says in a clause what time a history covers.
+func Reach(ctx context.Context, source Source, now time.Time) string {
+	const layout = "2006-01-02 15:04"
+	all, _ := source.Read(ctx, Query{From: now.Add(-2 * Kept), To: now, Step: Day}) // What is damaged is not covered.
+	if len(all) == 0 {
+		return "the history is still empty"
+	}
+	return "the history has whole minutes, and after two weeks hours, from " + all[0].From.Local().Format(layout) +
+		" to " + all[len(all)-1].To.Local().Format(layout)
+}
+
 // Fill adds to sorted intervals those others that overlap none of them.
 func Fill(known, others []Interval) []Interval {
 	all := slices.Clip(known)

@@ -94,13 +94,15 @@ func (i *Interval) onlyLoad() *Interval {
 	return load
 }
 
-// addIncident joins the sightings of a rule that follow each other. The worst of them gives the text.
+// addIncident joins the sightings of a rule on the same nodes that follow each other.
+// The worst of them gives the text.
 func addIncident(all []model.Event, next model.Event) []model.Event {
-	const pause, recent = 90 * time.Second, 50
+	const pause, recent = 20 * time.Second, 50
 	next.Text = model.Printable(next.Text, 1000)
 	for i := len(all) - 1; i >= max(len(all)-recent, 0); i-- {
 		known := &all[i]
-		if known.Rule != next.Rule || next.At.Sub(known.At.Add(known.Lasted)) > pause {
+		isSame := known.Rule == next.Rule && slices.Equal(known.Nodes, next.Nodes)
+		if !isSame || next.At.Sub(known.At.Add(known.Lasted)) > pause {
 			continue
 		}
 		known.Lasted = max(known.Lasted, next.At.Add(next.Lasted).Sub(known.At))
@@ -117,7 +119,7 @@ func SumWork(all []Interval) (sum Work) {
 	statements, accounts := map[string]int{}, map[string]int{}
 	for i := range all {
 		w := &all[i].Work
-		sum.Covered, sum.Blind = sum.Covered+w.Covered, sum.Blind+w.Blind
+		sum.Covered, sum.Blind, sum.Uncounted = sum.Covered+w.Covered, sum.Blind+w.Blind, sum.Uncounted+w.Uncounted
 		for k := range w.Statements {
 			s := &w.Statements[k]
 			if _, known := statements[s.Text]; !known {

@@ -24,7 +24,7 @@ type Summarizer struct {
 	minute   Interval
 	last     *model.Snapshot
 	answered map[string]float64 // seconds of the minute, by the ID of a node
-	stopped  bool               // no write could succeed in the last snapshot
+	stopped  bool               // the last snapshot did not count as served
 }
 
 // NewSummarizer returns one whose minutes, if private is set, have pseudonyms for accounts and hosts.
@@ -39,19 +39,18 @@ func NewSummarizer(private bool) *Summarizer {
 
 // Add counts the time up to a snapshot. It returns the minute before, if that has ended.
 func (z *Summarizer) Add(s *model.Snapshot) (ended *Interval) {
-	at, step := s.At.Round(0).UTC(), cmp.Or(s.Interval, time.Second)
-	if z.last != nil {
-		if since := at.Sub(z.last.At); since >= 0 && since <= 5*max(step, time.Second) {
-			step = since
-		}
-	}
-	if start := at.Truncate(time.Minute); !start.Equal(z.minute.From.Truncate(time.Minute)) || at.Before(z.minute.To) {
-		if end := z.minute.From.Truncate(time.Minute).Add(time.Minute); start.Equal(end) && !at.Add(-step).After(end) {
-			z.minute.To = end
+	at, step := s.At.Round(0).UTC(), z.timeUpTo(s)
+	start, current := at.Truncate(time.Minute), z.minute.From.Truncate(time.Minute)
+	if !start.Equal(current) || at.Before(z.minute.To) { // or the clock was set back
+		from := at.Add(-step)
+		if !from.After(start) && start.Equal(current.Add(time.Minute)) { // There is no gap between the two.
+			z.minute.To = start
 		}
 		ended = z.Finish()
-		z.minute = Interval{From: slices.MaxFunc([]time.Time{start, at.Add(-step)}, time.Time.Compare)}
-		z.minute.Nodes = map[string]Values{}
+		z.minute = Interval{From: from, Nodes: map[string]Values{}}
+		if from.Before(start) {
+			z.minute.From = start
+		}
 	}
 	z.last, z.minute.To = s, at
 	z.addNodes(s, step)
@@ -60,6 +59,18 @@ func (z *Summarizer) Add(s *model.Snapshot) (ended *Interval) {
 	z.accounts.Add(s, step)
 	z.editor.Add(s)
 	return ended
+}
+
+// timeUpTo returns the time that a snapshot stands for: that since the last, unless there is a gap.
+func (z *Summarizer) timeUpTo(s *model.Snapshot) time.Duration {
+	usual := cmp.Or(s.Interval, time.Second)
+	if z.last == nil {
+		return usual
+	}
+	if since := s.At.Round(0).Sub(z.last.At); since >= 0 && since <= 5*max(usual, time.Second) {
+		return since
+	}
+	return usual
 }
 
 // SetTables puts the sizes of the tables into the current minute.
@@ -94,32 +105,32 @@ func (z *Summarizer) addVerdict(s *model.Snapshot, step time.Duration) {
 	stop := time.Duration(0)
 	for i := range s.Findings {
 		f := &s.Findings[i]
-		if judge.StopsWrites(f.Rule) {
-			stop = max(stop, step)
-		}
-		if judge.StopsWrites(f.Rule) && !z.stopped && !f.Since.IsZero() { // It took some seconds to be confirmed.
-			stop = max(stop, min(s.At.Sub(f.Since), time.Minute))
-		}
 		if f.Level >= model.LevelWarning && f.Kind != model.KindStanding && f.Kind != model.KindForecast {
 			z.addIncident(s, f)
 		}
+		if !judge.StopsWrites(f.Rule) {
+			continue
+		}
+		stop = max(stop, step)
+		if !z.stopped && !f.Since.IsZero() { // It took some seconds to be confirmed.
+			stop = max(stop, min(s.At.Sub(f.Since), time.Minute))
+		}
 	}
-	z.stopped = stop > 0
-	if isOutOfSight(s) {
+	switch {
+	case allDown(s):
+		stop = step
+	case s.AllUnreachable(): // The fault may be on our side.
 		z.minute.Unseen += float32(step.Seconds())
-		return
+		stop = 0
 	}
+	z.stopped = stop > 0 || s.AllUnreachable()
 	z.minute.Stopped += float32(stop.Seconds())
 }
 
-// isOutOfSight reports whether the cluster may be serving although no node answers: the fault may be on our side.
-func isOutOfSight(s *model.Snapshot) bool {
-	if !s.AllUnreachable() {
-		return false
-	}
-	ruling := judge.Of(s)
-	mayRun := func(n *model.Node) bool { return ruling.Reason(n.ID, model.PoolWrites) != judge.Down }
-	return len(s.Nodes) == 0 || slices.ContainsFunc(s.Nodes, mayRun)
+// allDown reports whether each node's port is closed, or its host says that it is stopped.
+func allDown(s *model.Snapshot) bool {
+	mayRun := func(n *model.Node) bool { return !judge.CalledDown(s, n) }
+	return len(s.Nodes) > 0 && s.AllUnreachable() && !slices.ContainsFunc(s.Nodes, mayRun)
 }
 
 func (z *Summarizer) addIncident(s *model.Snapshot, f *model.Finding) {
@@ -129,7 +140,7 @@ func (z *Summarizer) addIncident(s *model.Snapshot, f *model.Finding) {
 	}
 	e := model.Event{
 		At: began.UTC(), Kind: model.EventFinding, Level: f.Level, Rule: f.Rule, Lasted: s.At.Sub(began),
-		Text: f.Title, Marks: mark.Of(f.Marks, 0),
+		Text: f.Title, Marks: mark.Of(f.Marks, 0), Nodes: f.Nodes,
 	}
 	z.minute.Incidents = addIncident(z.minute.Incidents, e)
 }
@@ -151,7 +162,10 @@ func (z *Summarizer) Finish() *Interval {
 
 // work scales each node's figures to the time in which it answered, since readings of digests do not end with a minute.
 func (z *Summarizer) work() Work {
-	w := Work{Covered: z.minute.Watched - z.minute.Unseen}
+	w := Work{}
+	for _, seconds := range z.answered {
+		w.Covered = max(w.Covered, float32(seconds))
+	}
 	w.Accounts = z.accounts.Take(float64(w.Covered))
 	names := map[string]string{}
 	for _, n := range z.top.Sources() {
@@ -159,6 +173,9 @@ func (z *Summarizer) work() Work {
 			return Work{} // The sum of the other nodes would look like a fall.
 		}
 		names[n.ID] = n.Name
+		if n.Source == topsql.FromSamples {
+			w.Uncounted = w.Covered
+		}
 	}
 	if z.top.MayMiss() {
 		w.Blind = w.Covered

@@ -133,3 +133,37 @@ func TestAStopIsOneIncidentFromItsBeginning(t *testing.T) {
 		t.Errorf("stopped for %v s in %+v, want one incident of 80 s", sum.Stopped, sum.Incidents)
 	}
 }
+
+func TestClosedPortsAreAStopAndSilenceIsUnknown(t *testing.T) {
+	for kind, want := range map[model.FailureKind][2]float32{model.FailRefused: {40, 0}, model.FailTimeout: {0, 40}} {
+		sum := longterm.Sum(minutesOf(121, func(at int, s *model.Snapshot) {
+			for _, n := range s.Nodes {
+				if at > 50 && at <= 90 {
+					n.Link, n.Failure = model.LinkDown, &model.Failure{Kind: kind}
+				}
+			}
+		}))
+		if got := [2]float32{sum.Stopped, sum.Unseen}; got != want {
+			t.Errorf("%s: stopped and unseen for %v s, want %v", kind, got, want)
+		}
+	}
+}
+
+func TestTheCrashOfAnotherNodeIsAnotherIncident(t *testing.T) {
+	sum := longterm.Sum(minutesOf(61, func(at int, s *model.Snapshot) {
+		s.Findings = []model.Finding{{Rule: "down", Level: model.LevelWarning, Nodes: []string{s.Nodes[at/31].ID}}}
+	}))
+	if len(sum.Incidents) != 2 {
+		t.Errorf("%+v, want one for each node", sum.Incidents)
+	}
+}
+
+func TestSchemaChangesHalfAMinuteApartKeepTheirNodes(t *testing.T) {
+	edits := longterm.Settled(longterm.Sum([]longterm.Interval{{Edits: []longterm.Edit{
+		{Statement: "alter a", From: second(9), To: second(11)}, {Nodes: []string{"db2"}, From: second(0), To: second(25)},
+		{Statement: "alter b", From: second(39), To: second(41)}, {Nodes: []string{"db3"}, From: second(26), To: second(51)},
+	}}}).Edits)
+	if len(edits) != 2 || !slices.Equal(slices.Concat(edits[0].Nodes, edits[1].Nodes), []string{"db3", "db2"}) {
+		t.Errorf("%+v, want b on db3 and a on db2", edits)
+	}
+}

@@ -93,9 +93,9 @@ func runRecord(
 	shown, summarize := redactorFor(t), func(s *model.Snapshot) *model.Snapshot { return s }
 	if o.output != "" {
 		col.VaryTicks()
-		var end func()
-		summarize, end = keepSummary(ctx, std, t, &o)
-		defer end()
+		var closeSummary func()
+		summarize, closeSummary = keepSummary(ctx, std, t, &o)
+		defer closeSummary()
 		demand = model.SubjectHistory
 	}
 	if o.full {

@@ -98,17 +98,8 @@ func rank(
 	if err != nil {
 		return nil, err
 	}
-	if past && !o.slowLog {
-		r, err := rankHistory(ctx, t.Recording, o, time.Now())
-		if r != nil {
-			nameAccounts(ctx, sessions, t, r)
-		}
-		if r != nil || err != nil {
-			return r, err
-		}
-	}
 	if past {
-		return rankLogsOnHosts(ctx, std, sessions, f, t, o)
+		return rankPast(ctx, std, sessions, f, t, o)
 	}
 	return rankNow(ctx, std, sessions, t, cmp.Or(o.period, topsql.Window))
 }
@@ -165,12 +156,8 @@ func rankRecording(ctx context.Context, path string, r *record.Reader, o *topOpt
 	if err != nil {
 		return nil, err
 	}
-	if asked := cmp.Or(period.From, turn); !asked.IsZero() {
-		// The snapshots have examples, and are right to the second. The summary reaches further, and has the counters.
-		summed, err := rankHistory(ctx, path, o, endOf(r, &o.since, &o.until, &o.compare))
-		if err != nil || (summed != nil && (summed.Counted() || summed.ReachesBefore(first.Add(-time.Minute)))) {
-			return summed, err
-		}
+	if summed := betterInSummary(ctx, path, r, o); summed != nil {
+		return summed, nil
 	}
 	before, after := top.NewSnapshots(true), top.NewSnapshots(true)
 	after.Since(turn)

@@ -93,8 +93,10 @@ func beginsAsSlowLog(path string) bool {
 	return bytes.Contains(start, []byte("\n# Query_time: "))
 }
 
+// rankLogsOnHosts begins its complaint, if the logs are off, with why the history was not used.
 func rankLogsOnHosts(
 	ctx context.Context, std *streams, sessions sessionBuilder, f *config.Flags, t *config.Target, o *topOptions,
+	noHistory string,
 ) (*top.Ranking, error) {
 	s, err := sessions.findMembers(ctx, t)
 	if err != nil {
@@ -117,13 +119,13 @@ func rankLogsOnHosts(
 			l.problems = append(l.problems, "The slow log of "+n.Name+" is missing or incomplete: "+err.Error()+".")
 		}
 	}
+	if off != nil && noHistory != "" {
+		l.problems = slices.Insert(l.problems, 0, noHistory)
+	}
 	if off != nil {
 		l.problems = append(l.problems, "The slow log is off on "+humanize.And(off)+". With the same connection flags, `"+
 			writesCommand(f, hosts.Known(), l.period)+"` shows what was written.",
 			"To switch the log on: SET GLOBAL slow_query_log = ON, long_query_time = 1")
-		if !o.slowLog {
-			l.problems = append(l.problems, "galeratop record keeps the statements of 90 days, and needs no slow log.")
-		}
 	} else if l.problems == nil && !l.covered.From.IsZero() {
 		l.covered.Include(now, now) // it would have logged until now
 	}

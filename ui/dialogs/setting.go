@@ -118,6 +118,12 @@ func (p *settingProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 // About has the lines for a value that only the files can give, and why galeratop does not write them.
 func (p *settingProposal) About(*console.Env) []string {
 	var lines []string
+	if p.order.Name == countersSetting && model.ParseFlag(p.order.Value) == model.On {
+		lines = append(lines, countersCost)
+	}
+	if len(p.lines) > 0 && p.env.WhyNoFiles != "" {
+		lines = append(lines, "With host access (--ssh), galeratop changes the files and restarts the nodes for you.")
+	}
 	if why := p.files.WhyUnwritable(); why != "" && !p.onlyFiles() {
 		lines = append(lines, "The option files are left to you. "+why+".")
 	}
