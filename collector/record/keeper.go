@@ -29,8 +29,8 @@ func Keep(ctx context.Context, recording string, private bool, warn func(error))
 	const waiting = 240
 	k := &Keeper{longterm.NewSummarizer(private), make(chan *longterm.Interval, waiting), make(chan struct{})}
 	failing := false
-	write := func(minute *longterm.Interval) {
-		err := w.Add(minute) //nolint:contextcheck // the last minute is written after Ctrl-C
+	write := func(minute *longterm.Interval) { //nolint:contextcheck // the last minute is written after Ctrl-C
+		err := w.Add(minute)
 		if err != nil && !failing {
 			warn(fmt.Errorf("the summary has a gap: %w", err))
 		}

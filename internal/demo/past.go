@@ -199,7 +199,7 @@ func (p *Past) addStatements(in *longterm.Interval, traffic float64, random *ran
 }
 
 // Each hour has its peak in the same minute.
-const busiestMinute, peakFactor = 23 * time.Minute, 1.2
+const peakOffset, peakFactor = 23 * time.Minute, 1.2
 
 func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 	var all longterm.Statement
@@ -222,7 +222,7 @@ func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 	for m, mean := range means {
 		v := longterm.Value{Mean: float32(mean), Seconds: in.Watched}
 		if in.Watched > 60 {
-			v.Peak, v.PeakAt = v.Mean*peakFactor, in.From.Add(busiestMinute).Unix()
+			v.Peak, v.PeakAt = v.Mean*peakFactor, in.From.Add(peakOffset).Unix()
 		}
 		if m == metrics.DiskUsed {
 			v.Peak = min(v.Peak, v.Mean)
@@ -234,7 +234,7 @@ func (p *Past) addValues(in *longterm.Interval, traffic float64) {
 		in.Nodes[name] = values
 	}
 	if in.Watched > 60 {
-		from := in.From.Add(busiestMinute)
+		from := in.From.Add(peakOffset)
 		in.Busiest = &longterm.Interval{From: from, To: from.Add(time.Minute), Watched: 60}
 		in.Busiest.Work = longterm.Work{Covered: in.Covered, Statements: in.Statements}
 		p.addValues(in.Busiest, traffic*peakFactor)

@@ -160,8 +160,10 @@ func TestTheCrashOfAnotherNodeIsAnotherIncident(t *testing.T) {
 
 func TestSchemaChangesHalfAMinuteApartKeepTheirNodes(t *testing.T) {
 	edits := longterm.Settled(longterm.Sum([]longterm.Interval{{Edits: []longterm.Edit{
-		{Statement: "alter a", From: second(9), To: second(11)}, {Nodes: []string{"db2"}, From: second(0), To: second(25)},
-		{Statement: "alter b", From: second(39), To: second(41)}, {Nodes: []string{"db3"}, From: second(26), To: second(51)},
+		{Statement: "alter a", From: second(9), To: second(11)},
+		{Nodes: []string{"db2"}, From: second(0), To: second(25)},
+		{Statement: "alter b", From: second(39), To: second(41)},
+		{Nodes: []string{"db3"}, From: second(26), To: second(51)},
 	}}}).Edits)
 	if len(edits) != 2 || !slices.Equal(slices.Concat(edits[0].Nodes, edits[1].Nodes), []string{"db3", "db2"}) {
 		t.Errorf("%+v, want b on db3 and a on db2", edits)
