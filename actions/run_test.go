@@ -69,7 +69,7 @@ func TestARunIsRefusedOrStopsWithTheReason(t *testing.T) {
 		code   string
 		fact   string // in the text
 	}{
-		"nothing changes":   {func(*fakeAction, *Plan) {}, 3, "", "is done"},
+		"nothing changes":   {func(*fakeAction, *Plan) {}, 3, "", "3 steps"},
 		"read-only":         {func(r *fakeAction, _ *Plan) { r.runner.Options.Session.ReadOnly = true }, 0, CodeReadOnly, ""},
 		"an unknown action": {func(_ *fakeAction, p *Plan) { p.Action = "dance" }, 0, CodeUnknownAction, "dance"},
 		"a refused plan":    {func(_ *fakeAction, p *Plan) { p.Reject(NewRefusal("later", "not today")) }, 0, "later", "not today"},
@@ -81,7 +81,7 @@ func TestARunIsRefusedOrStopsWithTheReason(t *testing.T) {
 		"no snapshot":          {func(r *fakeAction, _ *Plan) { r.runner.latest = nil }, 0, CodeStale, ""},
 		"it would be refused":  {func(r *fakeAction, _ *Plan) { r.refused = "the node left" }, 0, CodeNodeGone, "the node left"},
 		"a step that fails":    {func(r *fakeAction, _ *Plan) { r.ends = Wrong }, 1, "step-failed", "step 0"},
-		"a step to be watched": {func(r *fakeAction, _ *Plan) { r.ends = Verifying }, 3, "", "is done"},
+		"a step to be watched": {func(r *fakeAction, _ *Plan) { r.ends = Verifying }, 3, "", "3 steps"},
 		"the world changes after the first step": {func(r *fakeAction, _ *Plan) {
 			r.at = func(int) {
 				r.refused = "the node left"

@@ -54,7 +54,7 @@ func (p *top) sources() []styledText {
 		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
 	if dialogs.LacksCounters(p.e.Snap) {
-		text := "Calls, errors and short statements are not seen."
+		text := "Samples miss calls, errors and short statements."
 		if dialogs.OffersCounters(p.e) && !p.e.HasRemedy {
 			text += " Press a to have them counted."
 		}
