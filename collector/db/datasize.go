@@ -2,6 +2,7 @@ package db
 
 import (
 	"context"
+	"strings"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -29,8 +30,12 @@ func (s *Session) TableSizes(ctx context.Context, most int) (map[string]int64, e
 	statement := &Statement{
 		Name: "table sizes", Grant: "PROCESS",
 		Forms: tablespaces("SELECT SUBSTRING_INDEX(NAME, '#', 1) AS table_name, SUM(FILE_SIZE) AS SIZE",
-			" WHERE LOCATE('/', NAME) > 0 GROUP BY 1 ORDER BY 2 DESC LIMIT %d", "table_name", "SIZE"),
-		Row: func(_ *model.Sample, r Row) { sizes[tableOfFile(r.Word(0, 700))] += r.Num(1).V },
+			" GROUP BY 1 ORDER BY 2 DESC LIMIT %d", "table_name", "SIZE"),
+		Row: func(_ *model.Sample, r Row) {
+			if file := r.Word(0, 700); strings.Contains(file, "/") { // the others are the server's own
+				sizes[tableOfFile(file)] += r.Num(1).V
+			}
+		},
 	}
 	return sizes, s.Ask(ctx, statement, &model.Sample{Server: s.Server}, most)
 }

@@ -108,6 +108,8 @@ func init() {
 
 		"show engine innodb status": {columns: engineColumns, rows: oneRow},
 		"innodb_sys_tables":         {columns: dictionaryColumns, rows: relationRows},
+		"innodb_sys_tablespaces":    {columns: dictionaryColumns, rows: relationRows},
+		"innodb_tablespaces":        {columns: dictionaryColumns, rows: relationRows},
 		"innodb_tables":             {columns: dictionaryColumns, rows: relationRows},
 
 		"show status":           {columns: statusColumns, rows: statusTableRows, fixed: true},

@@ -9,6 +9,7 @@ import (
 var dictionaryColumns = []column{
 	of("table_name", func(r *relation) value { return textValue(r.schema + "/" + r.name) }),
 	of("index_names", func(r *relation) value { return textValue(strings.Join(r.indexNames(false), ",")) }),
+	of("SIZE", func(r *relation) value { return intValue((r.data + r.index) << 20) }),
 	of("unique_keys", func(r *relation) value { return intValue(len(r.indexNames(true))) }),
 }
 
