@@ -28,23 +28,39 @@ func BenchmarkAFullCrash(b *testing.B) {
 	}
 	defer lab.Close()
 	var script, recovery time.Duration
+	commands := 0
 	for b.Loop() {
 		script += afterPowerCut(b, lab, func() { _, err = lab.Run(b.Context(), byHand) })
 		recovery += afterPowerCut(b, lab, func() { confirmAll(b, lab) })
 		if err != nil {
 			b.Fatal(err)
 		}
+		commands += sudoCommands(b, lab)
 	}
+	b.ReportMetric(float64(commands)/float64(b.N), "sudo/recover")
 	b.ReportMetric(script.Seconds()/float64(b.N), "s/script")
 	b.ReportMetric(recovery.Seconds()/float64(b.N), "s/recover")
 	b.ReportMetric(recovery.Seconds()/script.Seconds(), "ratio")
+}
+
+// sudoCommands counts the commands that sudo has run on all hosts since they booted.
+func sudoCommands(b *testing.B, lab *systemd.Lab) (count int) {
+	for _, h := range lab.Hosts {
+		journal, err := h.Run(b.Context(), "journalctl -b -t sudo")
+		if err != nil {
+			b.Fatal(err)
+		}
+		count += strings.Count(journal, "COMMAND=")
+	}
+	return count
 }
 
 // afterPowerCut returns how long a function takes to have all nodes Synced.
 func afterPowerCut(b *testing.B, lab *systemd.Lab, bringBack func()) time.Duration {
 	ctx := b.Context()
 	for _, h := range lab.Hosts {
-		_, _ = h.Run(ctx, "systemctl -q disable mariadb")
+		const logSudo = "sed -i 's/, !log_allowed//' /etc/sudoers.d/galeratop"
+		_, _ = h.Run(ctx, "systemctl -q disable mariadb; "+logSudo+"; sync")
 	}
 	if err := systemd.Cut(ctx, lab.Hosts...); err != nil {
 		b.Fatal(err)
