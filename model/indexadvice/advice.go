@@ -78,6 +78,7 @@ const (
 	OnlySelect   Code = "only-select-planned"
 	Contradicted Code = "counters-differ"
 	Subquery     Code = "subquery-in-write"
+	VectorSearch Code = "vector-search"
 	Unread       Code = "unread"
 	NoAdvice     Code = "no-advice"
 )
@@ -103,6 +104,7 @@ type Analysis struct {
 	tables     []*Table
 	now        time.Time
 	fixedOrder bool
+	hinted     bool
 	obstacles  map[*step][]Reason
 	work       map[*step]work
 }
@@ -111,6 +113,7 @@ type Analysis struct {
 func Analyse(p *Plan, statement, schema string, tables []*Table, now time.Time) *Analysis {
 	a := &Analysis{plan: p, text: tokenize(statement), schema: schema, tables: tables, now: now, obstacles: map[*step][]Reason{}}
 	a.fixedOrder = a.text.has("straight_join")
+	a.hinted = a.text.hasIndexHint() || hintInComment.MatchString(statement)
 	selects := a.text.selects()
 	for _, b := range p.blocks {
 		a.identify(b, selects)
@@ -174,7 +177,7 @@ func (a *Analysis) Advise(peers []Peer, unread error) *Advice {
 		out.Reasons = []Reason{{Code: NoAdvice}}
 	case out.Read < fewRows:
 		out.Reasons = []Reason{{Code: FewRows}}
-	case a.text.hasIndexHint():
+	case a.hinted:
 		out.Reasons = []Reason{{Code: Hint}}
 	default:
 		a.prescribe(out, peers)
@@ -218,6 +221,9 @@ func (a *Analysis) prescribe(out *Advice, peers []Peer) {
 	out.Reasons = a.obstaclesOf(read)
 	if len(out.Reasons) == 0 {
 		out.Reasons = staleAmong(a.tables)
+	}
+	if len(out.Reasons) == 0 {
+		out.Reasons = a.unusedVectors()
 	}
 	if len(out.Reasons) == 0 {
 		out.Reasons = []Reason{a.unused(read / gain)}

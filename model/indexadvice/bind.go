@@ -121,6 +121,8 @@ func WithTypicalValues(text, schema string, tables []*Table, sample func(*Table,
 			return "0"
 		case ts.countsRows(i):
 			return "10"
+		case ts.isVector(i):
+			return anyVector
 		case t != nil:
 			return literal(t.typical(c, operator))
 		}

@@ -59,12 +59,6 @@ type step struct {
 
 func (s *step) scans() bool { return s.access == "ALL" || s.access == "index" && !s.searchesVectors() }
 
-// searchesVectors reports whether it reads only the nearest rows, although the server calls that a scan of the index.
-func (s *step) searchesVectors() bool {
-	isUsed := func(x ddl.Index) bool { return x.Kind == ddl.Vector && x.Name == s.key }
-	return s.table != nil && slices.ContainsFunc(s.table.Indexes, isUsed)
-}
-
 // ErrPlan means that a plan is truncated, too large, or in an unknown format.
 var ErrPlan = errors.New("the server's plan is not understood")
 

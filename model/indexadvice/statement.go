@@ -137,6 +137,9 @@ func (ts tokens) definesAlias(name string) bool {
 	})
 }
 
+// hintInComment finds the optimizer hints that choose indexes, such as NO_INDEX and JOIN_INDEX.
+var hintInComment = regexp.MustCompile(`(?i)/\*\+[^*]*INDEX\s*\(`)
+
 func (ts tokens) hasIndexHint() bool {
 	for i := range ts {
 		if ts.is(i, "use", "force", "ignore") && ts.is(i+1, "index", "key") {

@@ -180,6 +180,7 @@ var reasonTexts = map[Code]string{
 	OnlySelect:   "No advice: that SELECT reads few rows, or could, which proves nothing about the write.",
 	Contradicted: "No advice: the plan promises few rows, so the calls use another plan or other values. Try FORCE INDEX.",
 	Subquery:     "No index can help while the server tests each row of {table} against the subquery. Write it as a join.",
+	VectorSearch: "The VECTOR index {index} of {table} serves only ORDER BY its own kind of distance, with a LIMIT.",
 	Unread:       "No advice: {error}.",
 	NoAdvice:     "No advice: no index was found that would cut the rows read to a tenth.",
 }
