@@ -160,6 +160,7 @@ var transferCauses = []Cause{
 		Traces: anywhere(
 			"Unsupported redo log format", "Upgrade after a crash", "Upgrade is not supported after a crash",
 			"Cannot downgrade from", "Invalid MySQL server downgrade",
+			"has been removed on upgrade to MariaDB 11.0", // 10.x says "is corrupted or" before it
 		),
 	},
 	{

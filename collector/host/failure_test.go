@@ -32,6 +32,15 @@ const (
 	stops  = "\n2026-12-22 18:41:00 0 [Note] /usr/sbin/mariadbd: Shutdown complete"
 )
 
+func TestNewerDataIsNotTakenForDamaged(t *testing.T) {
+	const log = "2027-01-10  6:05:01 0 [ERROR] InnoDB: The change buffer is corrupted or has been removed on upgrade " +
+		"to MariaDB 11.0 or later\n2027-01-10  6:05:01 0 [ERROR] InnoDB: Plugin initialization aborted with error " +
+		"Data structure corruption\n2027-01-10  6:05:01 0 [ERROR] Aborting\n"
+	if why, cause := corruptionError(log), failureIn(log).Cause; why != "" || cause != "data-version" {
+		t.Errorf("damaged by %q; the cause is %q", why, cause)
+	}
+}
+
 func TestTheErrorThatKeptAServerFromStartingIsFound(t *testing.T) {
 	const (
 		unknown = "/usr/sbin/mariadbd: unknown variable 'innodb_buffer_pol_size=1G'"
