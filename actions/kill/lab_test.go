@@ -67,6 +67,16 @@ func active(c *actiontest.Console, node string, id uint64) threads.Thread {
 	return thread
 }
 
+// activeBeforeItsList is active for a CALL. One that began while the list was read cannot be told from the next one.
+func activeBeforeItsList(c *actiontest.Console, node string, id uint64) threads.Thread {
+	c.T.Helper()
+	active(c, node, id)
+	seen := time.Now()
+	return c.Thread(fmt.Sprintf("thread %d of %s in a later list", id, node), func(t *threads.Thread) bool {
+		return t.Node.Name == node && t.ID == id && listedAt(t.Node).After(seen)
+	})
+}
+
 func interrupted(err error) bool {
 	const errInterrupted = 1317
 	var e *mysql.MySQLError
@@ -105,7 +115,7 @@ func everyStatement(t *testing.T, c *cluster.Cluster) {
 			client := actiontest.LabClient(t, c.Node(1), "killing")
 			id := idOf(t, client)
 			ended := background(t.Context(), client, s.query, s.args...)
-			thread := active(console, c.Node(1).Name, id)
+			thread := activeBeforeItsList(console, c.Node(1).Name, id)
 			result, _ := console.RunPlan(plan(console, kind, thread.Key()))
 			if result.Stage != actions.Done {
 				t.Errorf("%s, %s: %+v", s.name, killWords[kind].action, result)
