@@ -110,11 +110,13 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 		top = closeTop(draw.Peak(points, c.minTop))
 	}
 	lines := make([]string, 0, rows+1)
-	span := e.PlotSpanLabel()
+	title, span := c.title(e, of), e.PlotSpanLabel()
 	if width >= chartWidth-scaleWidth {
 		span = "last " + span
+	} else if e.Span > 0 { // a narrow heading drops its detail, and weeks must not pass for minutes
+		title, span = title+" ("+span+")", ""
 	}
-	lines = append(lines, e.Rule(width, c.title(e, of), span, "", ""))
+	lines = append(lines, e.Rule(width, title, span, "", ""))
 	for row := range rows {
 		l := e.Line(width)
 		block := draw.Graph(e.G, points, top, row, rows)
