@@ -210,7 +210,8 @@ func (b *inspectFixture) instrumented(ctx context.Context, got *model.Inspection
 }
 
 func (b *inspectFixture) longStatement(ctx context.Context) {
-	dirty := "SELECT SLEEP(100), 'a\x1b[31m\u202e\\0', '\n' /* \x01 */ FROM t WHERE BINARY c <> _binary'\xff\xfe' AND a = 1"
+	dirty := "SELECT SLEEP(100), 'a\x1b[31m\u202e\\0', '\n' /* \x01 */ " +
+		"FROM t WHERE BINARY c <> _binary'\xff\xfe' AND a = 1"
 	p := b.runs(ctx, dirty)
 	got := b.inspect(ctx, p)
 	if strings.ContainsAny(got.Text.Text, "\x1b\u202e\x01") || !utf8.ValidString(got.Text.Text) || !strings.Contains(got.Text.Text, "\n' /*") || got.Text.Cut {

@@ -34,7 +34,8 @@ func TestAVectorSearchIsJudgedByItsIndex(t *testing.T) {
 }
 
 func TestAPlaceholderInADistanceGetsAVector(t *testing.T) {
-	const text = "SELECT VEC_DISTANCE(?, o.v), VEC_DISTANCE_COSINE(o.v, ?), VEC_DISTANCE(v, VEC_FROMTEXT(?)), ? FROM orders o"
+	const text = "SELECT VEC_DISTANCE(?, o.v), VEC_DISTANCE_COSINE(o.v, ?), " +
+		"VEC_DISTANCE(v, VEC_FROMTEXT(?)), ? FROM orders o"
 	got := must(indexadvice.WithTypicalValues(text, "shop", shop(7), nil))
 	if strings.Count(got, "0x") != 2 || strings.Count(got, "'1'") != 2 {
 		t.Error(got)
