@@ -107,10 +107,6 @@ func init() {
 		"memory_summary_global_by_event_name": {columns: memoryColumns, rows: oneRow},
 
 		"show engine innodb status": {columns: engineColumns, rows: oneRow},
-		"innodb_sys_tables":         {columns: dictionaryColumns, rows: relationRows},
-		"innodb_sys_tablespaces":    {columns: dictionaryColumns, rows: relationRows},
-		"innodb_tablespaces":        {columns: dictionaryColumns, rows: relationRows},
-		"innodb_tables":             {columns: dictionaryColumns, rows: relationRows},
 
 		"show status":           {columns: statusColumns, rows: statusTableRows, fixed: true},
 		"show variables":        {columns: variableColumns, rows: variableTableRows, fixed: true},
@@ -143,6 +139,7 @@ func init() {
 	}
 	maps.Copy(tables, catalogTables())
 	maps.Copy(tables, summaryTables())
+	maps.Copy(tables, dictionaryTables())
 }
 
 var logStatusColumns = append(texts("File"), constant("Binlog_Do_DB", textValue("")), constant("Binlog_Ignore_DB", textValue("")))

@@ -21,3 +21,10 @@ func (r *relation) indexNames(onlyUnique bool) (names []string) {
 	}
 	return names
 }
+
+func dictionaryTables() map[string]*table {
+	t := &table{columns: dictionaryColumns, rows: relationRows}
+	return map[string]*table{
+		"innodb_sys_tables": t, "innodb_tables": t, "innodb_sys_tablespaces": t, "innodb_tablespaces": t,
+	}
+}
