@@ -61,8 +61,13 @@ func (p *parting) keptNodes(s *model.Snapshot) []*model.Node {
 func (p *parting) servedSince(s *model.Snapshot, logs map[string]*Log) []*model.Node {
 	presumed := model.NodesWhere(s.Nodes, func(n *model.Node) bool {
 		m, l := p.memberFor(s, n.ID), logs[n.ID]
-		rebuilt := (p.NewHistory != "" && historyOf(n) == p.NewHistory) || (l != nil && l.Copied.After(p.Since))
-		return m != nil && m.presumed() && !rebuilt
+		if m == nil || !m.presumed() {
+			return false
+		}
+		// An SST that the record has, and that left the node given up, came from a donor on its own side.
+		mayBeRebuilt := l != nil && l.Copied.After(p.Since) && l.Copied.After(m.At)
+		hasKeptHistory := p.NewHistory != "" && historyOf(n) == p.NewHistory
+		return !mayBeRebuilt && !hasKeptHistory
 	})
 	for _, n := range presumed {
 		if has := viewSince(s, n, logs[n.ID], p.Since); has != nil && !slices.ContainsFunc(p.keptNodes(s), has) {

@@ -39,3 +39,19 @@ func TestADeclarationEndsOnlyIfTheNodesHaveServedSince(t *testing.T) {
 		}
 	}
 }
+
+func TestAnSSTAmongNodesThatWereDeclaredDeadDoesNotHideThatTheyServe(t *testing.T) {
+	losers, copied := []string{"db2:3306", "db3:3306"}, noon.Add(30*time.Second)
+	for donor, reopened := range map[string]bool{"db3:3306": true, "db1:3306": false, "not yet known": false} {
+		var r record
+		r.giveUp(snapshotOf(0, "db1 (db2) (db3)"), losers, losers, "", noon)
+		later := snapshotOf(time.Minute, "db1 db2 (db3)")
+		galera.Complete(later)
+		if later.Node(donor) != nil {
+			r.applySST(later, losers[0], donor, copied)
+		}
+		if got := r.endPresumptions(later, map[string]*Log{losers[0]: {Copied: copied}}); got != reopened {
+			t.Errorf("with the donor %s, the choice is opened again: %t", donor, got)
+		}
+	}
+}
