@@ -175,9 +175,12 @@ func (h *Host) BackFromKill(since time.Time) bool {
 	return before.End == EndVanished && before.Joined && h.LastRun().Start.At.After(since)
 }
 
+// KernelKill is in each line with which the kernel tells of a process that it has killed.
+const KernelKill = "Killed process "
+
 // AddKernelLog takes the kernel's messages, for its kill of this server, or of the one before if this one runs.
 func (h *Host) AddKernelLog(file, text string, zone *time.Location) {
-	process, run := "Killed process ", h.LastRun()
+	process, run := KernelKill, h.LastRun()
 	if h.BackFromKill(time.Time{}) {
 		run = h.runs[len(h.runs)-2]
 		if !strings.Contains(run.Start.Text, " as process ") {

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/access"
 )
 
 // ReadEvidence is ReadHistory with what else may explain a failed start or transfer. absent says that the node is down
@@ -75,7 +76,7 @@ func ReadEvidence(
 		r.backupLogs(h, dir, zone)
 	}
 	if h.BackFromKill(time.Now().Add(-model.TroubleSpan)) {
-		r.kernelLog(h, zone)
+		r.explainEarlierEnd(h, zone)
 	}
 	r.readPresent(h, dir, disk)
 	return history, h, err
@@ -105,8 +106,29 @@ func (r *Reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir
 // explainEnd asks the kernel about a server that has ended without a word.
 func (r *Reader) explainEnd(h *errorlog.Host, zone *time.Location) {
 	if run := h.LastRun(); h.Gone && (run == nil || run.End == errorlog.Unended || run.End == errorlog.EndCrashed) {
-		r.kernelLog(h, zone)
+		r.kernelKills().addTo(h, zone)
 	}
+}
+
+// serverRun names one start of the server on a host.
+type serverRun struct {
+	host  string
+	start int64
+}
+
+// explainEarlierEnd asks the kernel about the run before that of a running server. The answer no longer changes, so
+// readings that share their answers ask once.
+func (r *Reader) explainEarlierEnd(h *errorlog.Host, zone *time.Location) {
+	answers, run := access.AnswersOf(access.SharingAnswers(r.ctx)), serverRun{r.host, h.LastRun().Start.At.Unix()}
+	stored, _ := answers.Load(run)
+	kills, wasRead := stored.(kernelKills)
+	if !wasRead {
+		kills = r.kernelKills()
+	}
+	if kills.err == nil || transport.KindOf(kills.err) == transport.Denied {
+		answers.Store(run, kills)
+	}
+	kills.addTo(h, zone)
 }
 
 // noteUnread records a refusal. A program that the host lacks has no log either.
@@ -116,13 +138,24 @@ func noteUnread(h *errorlog.Host, what string, err error) {
 	}
 }
 
-func (r *Reader) kernelLog(h *errorlog.Host, zone *time.Location) {
+// kernelKills are the kernel's lines about processes that it has killed, or why they cannot be read.
+type kernelKills struct {
+	text string
+	err  error
+}
+
+func (k kernelKills) addTo(h *errorlog.Host, zone *time.Location) {
+	noteUnread(h, "the kernel's log", k.err)
+	h.AddKernelLog("the kernel's log", k.text, zone)
+}
+
+func (r *Reader) kernelKills() kernelKills {
 	text, err := r.run("journalctl", "--no-pager", "-o", "short-iso", "-n", "2000", "-k")
 	if transport.KindOf(err) != transport.Denied && !strings.Contains(text, " kernel: ") {
 		text, err = r.run("dmesg", "--time-format", "iso", "--level", "err")
 	}
-	noteUnread(h, "the kernel's log", err)
-	h.AddKernelLog("the kernel's log", text, zone)
+	isOther := func(line string) bool { return !strings.Contains(line, errorlog.KernelKill) }
+	return kernelKills{strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(text)), isOther), ""), err}
 }
 
 // backupLogNames are in the data directory. PXC copies the logs of a joiner into its error log.

@@ -180,7 +180,10 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 		},
 		func() { r.Manager = h.manager(ctx, way, n, service) },
 	}
-	if facts.Flavour != "" {
+	isRecent := before.hasRecentStart(now())
+	if isRecent {
+		r.Installed = before.Installed
+	} else if facts.Flavour != "" {
 		parts = append(parts, version)
 	} else if version(); transport.IsUnreachable(r.InstalledErr) {
 		r.State, r.Err, r.ServiceErr = host.UnknownState(name, r.InstalledErr), r.InstalledErr, r.InstalledErr
@@ -198,7 +201,15 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	if !n.Up() && r.State.Server.Value.Running {
 		readBehindRetries(ctx, way, name, facts, &r.State.Log.Value)
 	}
-	if r.Err == nil && r.Flavour != "" {
+	switch {
+	case r.Err != nil || r.Flavour == "":
+	case isRecent && r.sameServer(before):
+		r.Start, r.NoLock, r.NoHold = before.Start, before.NoLock, before.NoHold
+		r.CanSetMethod = before.CanSetMethod && len(r.State.Unit.Value.Arguments) == 0
+	default:
+		if isRecent { // a new package may have started the server
+			version()
+		}
 		own := preflight.Host{Transport: way, Name: name, Facts: facts, Release: r.Installed.Release}
 		r.readStart(ctx, own, before, now())
 	}
@@ -206,23 +217,24 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	return r
 }
 
-// startTTL is how long a poll reuses the facts of a start. Reading them runs the server's binary.
-const startTTL = 20 * time.Second
+// hasRecentStart reports whether a poll may reuse the version and the facts of a start. Reading them runs the server's
+// binary, and the start itself reads them again: see ForNewStart. r may be nil.
+func (r *Reading) hasRecentStart(now time.Time) bool {
+	const lasts = 20 * time.Second
+	return r != nil && r.Start != nil && r.InstalledErr == nil && now.Sub(r.Start.Around.At) < lasts
+}
 
-// readStart adds the facts of the next start, which a poll takes from the reading before if nothing has changed.
+// readStart adds the facts of the next start.
 func (r *Reading) readStart(ctx context.Context, own preflight.Host, before *Reading, now time.Time) {
 	wasRead := before != nil && before.Start != nil
-	if wasRead && now.Sub(before.Start.Around.At) < startTTL && r.sameServer(before) {
-		r.Start, r.NoLock, r.NoHold = before.Start, before.NoLock, before.NoHold
-		r.CanSetMethod = before.CanSetMethod && len(r.State.Unit.Value.Arguments) == 0
-		return
-	}
 	var probe safe.Group
 	if !wasRead || cmp.Or(before.NoLock, before.NoHold) != nil { // a right that is withdrawn shows when it is used
 		probe.Go(func() { r.NoLock = operations.CanLock(ctx, own.Transport, own.Name, own.Facts) })
 		probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
 	}
-	probe.Go(func() { r.CanSetMethod = own.CanSetMethod(ctx, r.State, r.Service) })
+	if own.TakesMethod(r.State, r.Service) {
+		probe.Go(func() { r.CanSetMethod = (wasRead && before.CanSetMethod) || own.MaySetMethod(ctx) })
+	}
 	r.Start = own.Read(ctx, r.State)
 	r.Start.Around.At = now
 	probe.Wait()
@@ -238,9 +250,9 @@ func (r *Reading) ForNewStart() *Reading {
 	return &old
 }
 
-// sameServer reports whether the package, the options and the process, which holds the ports, are those of before.
+// sameServer reports whether the options and the process, which holds the ports, are those of before.
 func (r *Reading) sameServer(before *Reading) bool {
-	return before.Installed == r.Installed && before.State.Server.Value.SameRun(&r.State.Server.Value) &&
+	return before.State.Server.Value.SameRun(&r.State.Server.Value) &&
 		maps.Equal(before.State.Options.Value.Values, r.State.Options.Value.Values)
 }
 
