@@ -76,15 +76,21 @@ func (p *Plan) linkKeys(g graph, rows []*row) {
 	}
 }
 
+// parentRow has the entry beside the row, since reading each of very many rows is slow.
+type parentRow struct {
+	row   *row
+	entry *entry
+}
+
 // appendParents adds the new rows that a change refers to or alters.
-func (p *Plan) appendParents(parents []*row, r *row) []*row {
+func (p *Plan) appendParents(parents []parentRow, r *row) []parentRow {
 	for m := range r.mentions() {
 		if !m.written(r) && p.moving(r, m) == nil {
 			continue
 		}
 		for d, covered := range p.parents(r, m) {
 			if !p.leftOut[d.order] {
-				parents = append(parents, d.row)
+				parents = append(parents, parentRow{d.row, d.entry})
 			} else if covered || p.evidence.belief(m.place, d.column) >= likely {
 				p.hold(r.entry, Orphan, "a row of "+r.table.String()+" refers to a skipped one of "+d.column.table.String())
 			}
@@ -96,7 +102,7 @@ func (p *Plan) appendParents(parents []*row, r *row) []*row {
 	}
 	for _, k := range keys {
 		if parent := p.lost.madeKeys[k]; parent != nil {
-			parents = append(parents, parent)
+			parents = append(parents, parentRow{parent, parent.entry})
 		}
 	}
 	return parents
@@ -105,7 +111,7 @@ func (p *Plan) appendParents(parents []*row, r *row) []*row {
 // buildersOf returns for each new row the first few later requests that build on it.
 func (p *Plan) buildersOf(rows []*row) map[*row][]*run {
 	builders := map[*row][]*run{}
-	var parents []*row
+	var parents []parentRow
 	for _, r := range rows {
 		own := r.entry.run
 		if !own.builds {
@@ -113,8 +119,8 @@ func (p *Plan) buildersOf(rows []*row) map[*row][]*run {
 		}
 		parents = p.appendParents(parents[:0], r)
 		for _, parent := range parents {
-			if own.isRequestAfter(parent.entry.run) && len(builders[parent]) < several {
-				builders[parent] = lists.AppendNew(builders[parent], own)
+			if own.isRequestAfter(parent.entry.run) && len(builders[parent.row]) < several {
+				builders[parent.row] = lists.AppendNew(builders[parent.row], own)
 			}
 		}
 	}
@@ -126,7 +132,7 @@ func (p *Plan) buildersOf(rows []*row) map[*row][]*run {
 func (p *Plan) linkParents(g graph, rows []*row) {
 	builders := p.buildersOf(rows)
 	assumed := make([]*Definition, len(p.lost.entries)) // the table that was last tied to each, by a guess
-	var parents []*row
+	var parents []parentRow
 	for _, r := range rows {
 		parents = p.appendParents(parents[:0], r)
 		isSeparate, standsAlone := p.rules.has(separate, r, nil), p.hasParentInRun(r) || p.commutes(r)
@@ -134,7 +140,7 @@ func (p *Plan) linkParents(g graph, rows []*row) {
 			own, theirs := r.entry, parent.entry
 			g.need(own, theirs)
 			later := own.run != theirs.run && own.run.isRequestAfter(theirs.run)
-			onlyNeeds := later && (standsAlone || len(builders[parent]) >= several)
+			onlyNeeds := later && (standsAlone || len(builders[parent.row]) >= several)
 			if onlyNeeds || isSeparate {
 				continue
 			}

@@ -135,6 +135,7 @@ func (s *side) noteChanges() {
 		s.noteKeys(r)
 		s.noteIDs(r)
 	}
+	s.made.pack()
 }
 
 func (s *side) noteKeys(r *row) {
@@ -224,6 +225,27 @@ func (s *idSet) add(c *Column, value string, r *row) {
 		s.far[columnValue{nil, value}], s.far[columnValue{c, value}] = d, d
 	}
 	last.next = d
+}
+
+// pack moves the ids of each long chain side by side, which makes a walk along it several times as fast. Nothing
+// outside the set may point to them yet.
+func (s *idSet) pack() {
+	for end := range s.far {
+		if end.column != nil {
+			continue
+		}
+		chain := slices.Collect(s.chain(s.first[end.value]))
+		packed := make([]id, len(chain))
+		for i, d := range chain {
+			packed[i], s.all[d.number-1] = *d, &packed[i]
+			if i > 0 {
+				packed[i-1].next = &packed[i]
+			}
+			if i >= chainStart {
+				s.far[columnValue{d.column, d.value}], s.far[end] = &packed[i], &packed[i]
+			}
+		}
+	}
 }
 
 // at returns nil for the number 0.

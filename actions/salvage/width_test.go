@@ -82,7 +82,9 @@ func TestAnIDIsFoundAmongThoseOfAnyNumberOfTables(t *testing.T) {
 	columns, r := make([]Column, 3*chainStart), &row{}
 	var ids idSet
 	for added := range columns {
-		ids.add(&columns[added], "7", r)
+		if ids.add(&columns[added], "7", r); added%3 == 0 {
+			ids.pack()
+		}
 		for i := range columns {
 			if d := ids.find(&columns[i], "7"); (d != nil) != (i <= added) || (d != nil && d.column != &columns[i]) {
 				t.Fatalf("with the ids of columns 0 to %d, column %d has %+v", added, i, d)
