@@ -55,3 +55,25 @@ func TestAnSSTAmongNodesThatWereDeclaredDeadDoesNotHideThatTheyServe(t *testing.
 		}
 	}
 }
+
+func TestAnSSTFromADonorThatWasDeclaredDeadGivesNobodyUp(t *testing.T) {
+	losers, copied := []string{"db2:3306", "db3:3306"}, noon.Add(30*time.Second)
+	for joiner, now := range map[string]string{"db2:3306": "db1 db2 (db3)", "db4:3306": "db1 (db2) (db3) db4"} {
+		var r record
+		r.giveUp(snapshotOf(0, "db1 (db2) (db3)"), losers, losers, "", noon)
+		later := snapshotOf(time.Minute, now)
+		galera.Complete(later)
+		for range 3 { // snapshots and logs come in turn
+			r.endPresumptions(later, nil)
+			r.applySST(later, joiner, losers[1], copied)
+		}
+		for _, p := range r.Partings {
+			if open := p.resolve(later); open != nil {
+				later.Partings = append(later.Partings, *open)
+			}
+		}
+		if later.GivenUp(joiner) || len(r.Partings) != 2 {
+			t.Errorf("%s: %+v", joiner, later.Partings)
+		}
+	}
+}

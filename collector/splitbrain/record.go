@@ -21,6 +21,11 @@ func (p *parting) memberFor(s *model.Snapshot, id string) *member {
 	return nil
 }
 
+// lists reports whether a node has an entry, be it settled.
+func (p *parting) lists(s *model.Snapshot, id string) bool {
+	return slices.ContainsFunc(p.Members, func(m member) bool { return p.find(&m, s.Nodes) == s.Node(id) })
+}
+
 // separates reports whether two nodes are on different sides.
 func (p *parting) separates(s *model.Snapshot, a, b string) bool {
 	x, y := p.memberFor(s, a), p.memberFor(s, b)
@@ -228,9 +233,12 @@ func (r *record) applySST(s *model.Snapshot, id, donor string, at time.Time) boo
 		switch {
 		case m == nil && from == nil, m != nil && !m.isNewSST(at, began, from != nil):
 			continue
+		case m == nil && from.presumed() && p.lists(s, id): // it was seen to serve, so nobody has chosen about its data
+			continue
 		case m == nil:
 			p.Members = append(p.Members, memberOf(s.Node(id), from.Side))
 			m = &p.Members[len(p.Members)-1]
+			m.GivenUp, m.Presumed = from.presumed(), from.presumed() // then its serving refutes that too
 		case from == nil:
 			m.Side, m.GivenUp, m.Kept = p.guessSide(s, id), false, ""
 		default:
