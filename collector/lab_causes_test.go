@@ -85,9 +85,7 @@ func watchForCause(ctx context.Context, t *testing.T, c *cluster.Cluster, writer
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 2, Reads: -1, Nodes: []*cluster.Node{writer}, Pause: 60 * time.Millisecond})
 	must(t, err)
 	t.Cleanup(func() { load.Stop() })
-	for _, n := range c.Nodes() {
-		must(t, n.Exec(ctx, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT COUNT(*) FROM shop.items"))
-	}
+	must(t, c.CatchUp(ctx))
 	cw := &causeWatch{t: t, c: c}
 	for _, account := range causeAccounts {
 		cw.warm = append(cw.warm, cw.start(account)) //nolint:contextcheck // it ends with the test
@@ -208,11 +206,7 @@ func desyncByHand(t *testing.T, c *cluster.Cluster) {
 
 func keylessChange(t *testing.T, c *cluster.Cluster, key, change string) {
 	ctx := timeoutContext(t, 10*time.Minute)
-	for _, n := range c.Nodes() { // a causal read gives up after 30 s
-		for n.Exec(ctx, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT COUNT(*) FROM shop.items") != nil {
-			must(t, ctx.Err())
-		}
-	}
+	must(t, c.CatchUp(ctx))
 	cw := watchForCause(ctx, t, c, c.Node(1),
 		"CREATE OR REPLACE TABLE k (a INT, b INT"+key+")", "INSERT INTO k SELECT seq, seq % 2 FROM seq_1_to_15000")
 	must(t, c.Node(1).Exec(ctx, "USE app", change))

@@ -162,7 +162,8 @@ func diagnoseSlowApplier(t *testing.T, c *cluster.Cluster) {
 	schema, err := c.Load(ctx, cluster.LoadOptions{Threads: 1, Nodes: c.Nodes()[:1]})
 	must(t, err)
 	schema.Stop()
-	letGo := holdLock(ctx, t, c.Node(4), "SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM shop.orders", "LOCK TABLES shop.orders READ")
+	must(t, c.CatchUp(ctx))
+	letGo := holdLock(ctx, t, c.Node(4), "LOCK TABLES shop.orders READ")
 	startWriters(ctx, t, c, c.Node(1))
 	f := w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 15, title: "No writes for ",

@@ -38,8 +38,8 @@ func diagnoseSchemaChange(t *testing.T, c *cluster.Cluster) {
 	ctx := timeoutContext(t, time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
-	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS locks", "CREATE OR REPLACE TABLE locks.t (a INT PRIMARY KEY)"))
-	must(t, c.Node(1).Exec(ctx, "SET SESSION wsrep_sync_wait = 1", "INSERT INTO locks.t VALUES (1)"))
+	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS locks",
+		"CREATE OR REPLACE TABLE locks.t (a INT PRIMARY KEY)", "INSERT INTO locks.t VALUES (1)"))
 	letGo := holdLock(ctx, t, c.Node(1), "LOCK TABLES locks.t READ")
 	altered := make(chan error, 1)
 	go func() { altered <- c.Node(2).Exec(ctx, "ALTER TABLE locks.t ADD COLUMN b INT") }()

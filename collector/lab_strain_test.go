@@ -57,7 +57,7 @@ func TestStrainOnARealCluster(t *testing.T) {
 		"INSERT INTO app.orders SELECT seq, seq, seq FROM app.seq_1_to_100000"))
 	const byCustomer, byNote = "SELECT id, note FROM orders WHERE customer = 7", "SELECT COUNT(*) FROM orders WHERE note = 7"
 	shop := startApplication(t, c.Node(2))
-	usual := shop.hold(appUser, "SET wsrep_sync_wait = 1", "SELECT v FROM t WHERE id = 1", "SET wsrep_sync_wait = 0")
+	usual := shop.hold(appUser, "SELECT v FROM t WHERE id = 1")
 	opened := time.Now()
 	for range 12_000 {
 		_, err := usual.ExecContext(t.Context(), byCustomer)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/inventory"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
@@ -31,9 +32,7 @@ func TestAConsoleThatComesLateShowsRealLogsAndWhatTheyTell(t *testing.T) {
 	if err := c.Node(2).Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(time.Minute); strings.Count(s.text(), "Starting M") < 2; time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("the second start was not followed:\n%s", s.text())
-		}
+	if !testkit.Eventually(func() bool { return strings.Count(s.text(), "Starting M") >= 2 }) {
+		t.Fatalf("the second start was not followed:\n%s", s.text())
 	}
 }

@@ -30,14 +30,10 @@ func execOn(t *testing.T, n *lab.Node, statements ...string) {
 	}
 }
 
-// createTable creates schema.t with one row and waits until all nodes have it: a node that crashes during DDL loses its
-// position.
+// createTable creates schema.t with one row.
 func createTable(t *testing.T, c *lab.Cluster, schema string) {
 	t.Helper()
 	execOn(t, c.Node(1), "CREATE DATABASE "+schema, "CREATE TABLE "+schema+".t (i INT PRIMARY KEY)", "INSERT INTO "+schema+".t VALUES (1)")
-	for _, n := range c.Nodes() {
-		execOn(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM "+schema+".t")
-	}
 }
 
 // checkWhole expects all nodes in one Primary Component, with the same rows in a table.

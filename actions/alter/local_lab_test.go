@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/db/pool"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -91,11 +92,7 @@ func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
 	}
 	const inUse = "SELECT COUNT(*) FROM information_schema.STATISTICS WHERE COLUMN_NAME = 'code' AND IGNORED = 'NO'"
 	for _, n := range append(c.Nodes(), replica) {
-		for end := time.Now().Add(time.Minute); actiontest.Scalar(t, n, inUse) != "1"; time.Sleep(time.Second) {
-			if time.Now().After(end) {
-				t.Fatalf("%s does not have the index", n.Name)
-			}
-		}
+		testkit.AwaitValue(t, "the index on "+n.Name, "1", func() string { return actiontest.Scalar(t, n, inUse) })
 	}
 }
 
@@ -120,11 +117,7 @@ func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
 	c := startCheckouts(t, "SELECT SLEEP(25) FROM app.coupons WHERE code = 7")
 	run := c.console.Start(t.Context(), c.plan(t))
 	const waits = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'ALTER%' AND STATE LIKE 'Waiting%'"
-	for end := time.Now().Add(time.Minute); actiontest.Scalar(t, c.Node(1), waits) == "0"; time.Sleep(time.Second / 10) {
-		if time.Now().After(end) {
-			t.Fatal("the build does not wait for its table")
-		}
-	}
+	testkit.Await(t, "a build that waits", func() bool { return actiontest.Scalar(t, c.Node(1), waits) != "0" })
 	cluster.Must(t, c.Node(2).Exec(t.Context(), "INSERT INTO app.coupons VALUES (101, 101)"))
 	result := run.Result()
 	if result.Stage == actions.Done || c.failed.Load() > 0 {

@@ -9,9 +9,9 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model/threads"
@@ -59,10 +59,11 @@ func endSession(t *testing.T, n *cluster.Node, id uint64) {
 	t.Helper()
 	actiontest.Must(t, n.Exec(t.Context(), fmt.Sprint("KILL CONNECTION ", id)))
 	observer := actiontest.LabClient(t, n, "")
-	for left := 1; left > 0; time.Sleep(10 * time.Millisecond) {
+	testkit.AwaitValue(t, "its sessions", 0, func() (left int) {
 		const count = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = ?"
 		actiontest.Must(t, observer.QueryRowContext(t.Context(), count, id).Scan(&left))
-	}
+		return left
+	})
 }
 
 // connectAs opens a connection that gets a free ID. The counter is put back, since the next IDs may be in use.

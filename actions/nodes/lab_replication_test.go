@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -92,10 +93,8 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 		return out
 	}
 	want := sum(source)
-	for end := time.Now().Add(time.Minute); sum(c.Node(1)) != want || sum(c.Node(3)) != want; time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s at the source, %s and %s in the cluster", want, sum(c.Node(1)), sum(c.Node(3)))
-		}
+	for _, n := range []*cluster.Node{c.Node(1), c.Node(3)} {
+		testkit.AwaitValue(t, "the rows of "+n.Name, want, func() string { return sum(n) })
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/db"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
@@ -323,11 +324,7 @@ func reachesPeers(t *testing.T, n *cluster.Node) {
 	time.Sleep(nextEpoch)
 	cluster.Must(t, s.client.RemoveRule(t.Context(), rule.QueryRule))
 	awaitSaved(0)
-	for end := time.Now().Add(time.Minute); peer.wait() != "10000"; time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("the peer still waits %s ms", peer.wait())
-		}
-	}
+	testkit.AwaitValue(t, "the wait of the peer", "10000", peer.wait)
 }
 
 func endsUnused(t *testing.T, n *cluster.Node) {

@@ -79,9 +79,7 @@ func hold(t *testing.T, n *lab.Node, sql string) (release func()) {
 func everywhere(t *testing.T, c *lab.Cluster, sql string) {
 	t.Helper()
 	hold(t, c.Node(1), sql)()
-	for _, n := range c.Nodes() {
-		hold(t, n, "SET wsrep_sync_wait = 1; SELECT 1 FROM app.parent")()
-	}
+	lab.Must(t, c.CatchUp(t.Context()))
 }
 
 const smallTables = `CREATE USER reader IDENTIFIED BY 'reader'; GRANT SELECT, PROCESS ON *.* TO reader;

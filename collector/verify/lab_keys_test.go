@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -78,8 +77,7 @@ func plantAwkwardTables(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 			fmt.Sprintf("INSERT INTO %s (a, v) SELECT %s FROM seq_1_to_%d", name, a.fill, a.rows))
 		change = append(change, "UPDATE "+name+" SET "+a.change)
 	}
-	caughtUp := []string{"SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM odd.prefix", "SET SESSION wsrep_sync_wait = 0"}
-	err := errors.Join(c.Node(1).Exec(ctx, create...), c.Node(2).Exec(ctx, slices.Concat(caughtUp, change, []string{"SET wsrep_on = ON"})...))
+	err := errors.Join(c.Node(1).Exec(ctx, create...), c.Node(2).Exec(ctx, append(change, "SET wsrep_on = ON")...))
 	if err != nil {
 		t.Fatal(err)
 	}

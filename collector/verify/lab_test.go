@@ -98,12 +98,7 @@ func TestTheSearchEndsAtItsLimitAndNamesEveryServerFoundWrong(t *testing.T) {
 	c := cluster.Start(t, 3)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	plant := func(sql string) []string {
-		return []string{
-			"SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM data.mixed", "SET SESSION wsrep_on = OFF", sql,
-			"SET SESSION wsrep_on = ON",
-		}
-	}
+	plant := func(sql string) []string { return []string{"SET wsrep_on = OFF", sql, "SET wsrep_on = ON"} }
 	err := errors.Join(
 		c.Node(1).Exec(ctx, schema[0], "USE data", schema[1], schema[2]),
 		c.Node(2).Exec(ctx, plant("DELETE FROM data.mixed WHERE id = 501")...),

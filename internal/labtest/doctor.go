@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/collector/doctor"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
@@ -69,18 +69,13 @@ func CloseAllGaps(t *testing.T, servers []*cluster.Node, addresses []string) []d
 	return after
 }
 
-// awaitAccount waits until a server has applied the CREATE USER of another.
+// awaitAccount waits until a replica has applied the CREATE USER of another.
 func awaitAccount(t *testing.T, server *cluster.Node, user string) {
 	t.Helper()
 	const count = "SELECT COUNT(*) FROM mysql.user WHERE HEX(user) = '%X'"
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	testkit.Await(t, "the account on "+server.Name, func() bool {
 		found := 0
-		if err := server.DB().QueryRowContext(t.Context(), fmt.Sprintf(count, user)).Scan(&found); err != nil {
-			t.Fatal(err)
-		}
-		if found > 0 {
-			return
-		}
-	}
-	t.Fatalf("%s does not get the account %q", server.Name, user)
+		cluster.Must(t, server.DB().QueryRowContext(t.Context(), fmt.Sprintf(count, user)).Scan(&found))
+		return found > 0
+	})
 }

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
@@ -106,10 +106,8 @@ func (l *Transactions) Results() map[string]int {
 func (l *Transactions) AwaitMore(t *testing.T) {
 	t.Helper()
 	enough := l.Results()["ok"] + 100
-	for limit := time.Now().Add(time.Minute); l.Results()["ok"] < enough; time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(limit) {
-			t.Fatalf("transactions do not get through: %v", l.Results())
-		}
+	if !testkit.Eventually(func() bool { return l.Results()["ok"] >= enough }) {
+		t.Fatalf("transactions do not get through: %v", l.Results())
 	}
 }
 

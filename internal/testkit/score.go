@@ -1,6 +1,6 @@
-// Package testkit shortens long series of tests, and reports what tests on real servers measure: shares, durations and
-// counts. These depend on the machine, so the gate passes over them, and .ci/rounds prints each beside its target. The
-// packages below it have fixtures and labs.
+// Package testkit waits for conditions, shortens long series of tests, and reports what tests on real servers measure:
+// shares, durations and counts. These depend on the machine, so the gate passes over them, and .ci/rounds prints each
+// beside its target. The packages below it have fixtures and labs.
 package testkit
 
 import (

@@ -21,6 +21,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
@@ -36,18 +37,6 @@ func TestMain(m *testing.M) {
 }
 
 var must = cluster.Must
-
-// await waits until get returns want.
-func await(t *testing.T, what, want string, get func() string) {
-	t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	for got := get(); got != want; got = get() {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: %q, want %q", what, got, want)
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-}
 
 // holds fails if get returns anything but want for that long.
 func holds(t *testing.T, what, want string, span time.Duration, get func() string) {
@@ -149,7 +138,7 @@ func (i *instance) start() {
 	i.process.Env = []string{"GALERATOP_TEST_RUN=1", "HOME=" + i.home, "MYSQL_PWD=" + i.password}
 	i.process.Stdout, i.process.Stderr = log, log
 	must(i.t, i.process.Start())
-	await(i.t, "serve has started", "true", func() string { return strconv.FormatBool(i.status("/health") != 0) })
+	testkit.Await(i.t, "the start of serve", func() bool { return i.status("/health") != 0 })
 }
 
 func (i *instance) kill() {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -41,13 +42,13 @@ func (i *instance) passing() string {
 func splitBrain(t *testing.T, c *cluster.Cluster, i *instance, kept, lost []*cluster.Node) {
 	t.Helper()
 	must(t, c.Partition(t.Context(), kept, lost))
-	await(t, "the lighter side", "non-Primary "+strconv.Itoa(len(lost)), func() string {
+	testkit.AwaitValue(t, "the lighter side", "non-Primary "+strconv.Itoa(len(lost)), func() string {
 		status, err := lost[0].Status(t.Context(), "wsrep_cluster_status", "wsrep_cluster_size")
 		must(t, err)
 		return status["wsrep_cluster_status"] + " " + status["wsrep_cluster_size"]
 	})
 	set(t, "wsrep_provider_options='pc.bootstrap=1'", lost[0])
-	await(t, "the record", "true", func() string {
+	testkit.AwaitValue(t, "the record", "true", func() string {
 		record, _ := os.ReadFile(filepath.Join(i.home, ".local/state/galeratop/apart.json"))
 		return strconv.FormatBool(bytes.Contains(record, []byte(model.KeptByMajority)))
 	})
@@ -102,11 +103,12 @@ func TestOnRealNodesARestartForgetsNoSplitBrain(t *testing.T) {
 func TestOnRealNodesANodeKeepsItsNameAtANewAddress(t *testing.T) {
 	c := startCluster(t)
 	serve, moved := startInstance(t, c), c.Node(3)
-	await(t, "the nodes", all, serve.passing)
+	testkit.AwaitValue(t, "the nodes", all, serve.passing)
 	must(t, moved.Stop(t.Context()))
 	must(t, moved.Move())
 	must(t, moved.Start(t.Context()))
-	await(t, "the nodes", all, func() string { // the new address is not trusted with the password, but its writes arrive
+	// The new address is not trusted with the password, but its writes arrive.
+	testkit.AwaitValue(t, "the nodes", all, func() string {
 		must(t, moved.Exec(t.Context(), "INSERT INTO app.writes (node) VALUES (@@wsrep_node_name)"))
 		return serve.passing()
 	})
@@ -126,7 +128,7 @@ func TestBehindHAProxyThePoolOfLastResortIsNotBlamed(t *testing.T) {
 	must(t, os.WriteFile(serve.home+"/balancer.toml", config, 0o600))
 
 	set(t, "wsrep_reject_queries=ALL", c.Node(1))
-	await(t, "the readers", "db2 db3", p.up("readers"))
+	testkit.AwaitValue(t, "the readers", "db2 db3", p.up("readers"))
 	var rules []string
 	for _, f := range serve.findings(serve.home + "/balancer.toml") {
 		rules = append(rules, f.Rule)

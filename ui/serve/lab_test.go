@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"os"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -46,10 +45,10 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 	minority, majority := c.Node(1), c.Nodes()[1:]
 	serve := startInstance(t, c)
 	p := startProxy(t, c, serve, "")
-	await(t, "the writer", "db1", p.up("writer"))
+	testkit.AwaitValue(t, "the writer", "db1", p.up("writer"))
 	writers, others := startClients(t, p.writes, 2), startClients(t, p.reads, 3)
-	await(t, "clients of the writer", "db1", writers.nodes)
-	await(t, "clients of all nodes", all, others.nodes)
+	testkit.AwaitValue(t, "clients of the writer", "db1", writers.nodes)
+	testkit.AwaitValue(t, "clients of all nodes", all, others.nodes)
 	onMajority := func() string {
 		return strings.NewReplacer("db2", "majority", "db3", "majority").Replace(writers.nodes())
 	}
@@ -57,7 +56,7 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 	// Bootstrapped at once, the writer may be Primary in every sample, and still has its clients.
 	must(t, c.Partition(t.Context(), majority, []*cluster.Node{minority}))
 	var began time.Time
-	await(t, "the minority", "Primary 1", func() string {
+	testkit.AwaitValue(t, "the minority", "Primary 1", func() string {
 		began = time.Now()
 		set(t, "wsrep_provider_options='pc.bootstrap=1'", minority)
 		status, err := minority.Status(t.Context(), "wsrep_cluster_status", "wsrep_cluster_size")
@@ -65,8 +64,8 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 		return status["wsrep_cluster_status"] + " " + status["wsrep_cluster_size"]
 	})
 	expectNoLateWrite(t, minority, began, "it became Primary")
-	await(t, "clients of the writer", "majority", onMajority)
-	await(t, "clients of all nodes", "db2 db3", others.nodes)
+	testkit.AwaitValue(t, "clients of the writer", "majority", onMajority)
+	testkit.AwaitValue(t, "clients of all nodes", "db2 db3", others.nodes)
 
 	serve.kill()
 	holds(t, "with serve killed, clients of all nodes", "db2 db3", 5*time.Second, others.nodes)
@@ -76,12 +75,12 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 	others.stop()
 	p.Reload(p.sections)
 	writers = startClients(t, p.writes, 2)
-	await(t, "clients of a new HAProxy", "db1", writers.nodes)
+	testkit.AwaitValue(t, "clients of a new HAProxy", "db1", writers.nodes)
 	must(t, os.RemoveAll(serve.home+"/.local"))
 	began = time.Now()
 	serve.start()
 	expectNoLateWrite(t, minority, began, "serve was started")
-	await(t, "clients after a cold start", "db2", writers.nodes)
+	testkit.AwaitValue(t, "clients after a cold start", "db2", writers.nodes)
 
 	serve.wires[1].cut.Store(true)
 	serve.wires[2].cut.Store(true)
@@ -90,7 +89,7 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 	serve.wires[2].cut.Store(false)
 
 	set(t, "wsrep_reject_queries=ALL", majority...)
-	await(t, "clients after a person chose the minority", "db1", writers.nodes)
+	testkit.AwaitValue(t, "clients after a person chose the minority", "db1", writers.nodes)
 }
 
 func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
@@ -98,21 +97,21 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	serve := startInstance(t, c)
 	p := startProxy(t, c, serve,
 		"backend galeratop\n  option httpchk GET /health\n  server serve "+serve.address+" check\n")
-	await(t, "the writer", "db1", p.up("writer"))
+	testkit.AwaitValue(t, "the writer", "db1", p.up("writer"))
 	writers := startClients(t, p.writes, 2)
-	await(t, "clients", "db1", writers.nodes)
+	testkit.AwaitValue(t, "clients", "db1", writers.nodes)
 
 	serve.wires[0].cut.Store(true)
 	holds(t, "cut off from db1, whose writes the others receive, the nodes", all, 15*time.Second, p.up("readers"))
 	holds(t, "cut off from the writer, cut connections", "0", time.Second, writers.cuts)
 	serve.wires[0].cut.Store(false)
-	await(t, "the nodes", all, p.up("readers"))
+	testkit.AwaitValue(t, "the nodes", all, p.up("readers"))
 
 	for _, w := range serve.wires {
 		w.cut.Store(true)
 	}
 	holds(t, "cut off from all, the nodes", all, 10*time.Second, p.up("readers"))
-	await(t, "cut off from all, /health", "", p.up("galeratop"))
+	testkit.AwaitValue(t, "cut off from all, /health", "", p.up("galeratop"))
 	for _, w := range serve.wires {
 		w.cut.Store(false)
 	}
@@ -121,28 +120,28 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	serve.password = "wrong"
 	serve.start()
 	holds(t, "with a wrong password, the nodes", all, 3*time.Second, p.up("readers"))
-	await(t, "with a wrong password, the nodes by HTTP", all, p.up("checked"))
+	testkit.AwaitValue(t, "with a wrong password, the nodes by HTTP", all, p.up("checked"))
 	serve.kill()
 	serve.password = "mon"
 	serve.start()
 
 	set(t, "wsrep_reject_queries=ALL", c.Node(3))
-	await(t, "the nodes", "db1 db2", p.up("readers"))
+	testkit.AwaitValue(t, "the nodes", "db1 db2", p.up("readers"))
 	serve.kill()
 	set(t, "wsrep_reject_queries=NONE", c.Node(3))
-	await(t, "with serve killed, the nodes by HTTP", "", p.up("checked"))
+	testkit.AwaitValue(t, "with serve killed, the nodes by HTTP", "", p.up("checked"))
 	holds(t, "through all this, cut connections", "0", 3*time.Second, writers.cuts)
-	await(t, "with serve killed, new clients", "db1 db2", startClients(t, p.reads, 2).nodes)
+	testkit.AwaitValue(t, "with serve killed, new clients", "db1 db2", startClients(t, p.reads, 2).nodes)
 
 	must(t, c.Node(1).Stop(t.Context()))
-	await(t, "with the writer gone too, clients", "db2", writers.nodes)
+	testkit.AwaitValue(t, "with the writer gone too, clients", "db2", writers.nodes)
 	must(t, c.Node(2).Stop(t.Context()))
-	await(t, "with only the node left that serve had marked down, the nodes", "", p.up("readers"))
+	testkit.AwaitValue(t, "with only the node left that serve had marked down, the nodes", "", p.up("readers"))
 	holds(t, "with only that node left, new clients", "-", 2*time.Second, startClients(t, p.reads, 2).nodes)
 	// A wire accepts connections for a stopped server too. A new serve could then not tell that it is stopped.
 	must(t, errors.Join(serve.wires[0].port.Close(), serve.wires[1].port.Close()))
 	serve.start()
-	await(t, "with serve back, clients", "db3", writers.nodes)
+	testkit.AwaitValue(t, "with serve back, clients", "db3", writers.nodes)
 }
 
 func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
@@ -150,15 +149,15 @@ func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
 	a, b := startInstance(t, c), startInstance(t, c)
 	viaA, viaB := startProxy(t, c, a, ""), startProxy(t, c, b, "")
 	both := func() string { return viaA.up("writer")() + ", " + viaB.up("writer")() }
-	await(t, "the writers", "db1, db1", both)
+	testkit.AwaitValue(t, "the writers", "db1, db1", both)
 	ofA, ofB := startClients(t, viaA.writes, 2), startClients(t, viaB.writes, 2)
 	written := func() string { return ofA.nodes() + ", " + ofB.nodes() }
 
 	// Without a restart, nothing but the writes shows that db1 was ever away.
 	set(t, "wsrep_reject_queries=ALL", c.Node(1))
-	await(t, "clients after the failover", "db2, db2", written)
+	testkit.AwaitValue(t, "clients after the failover", "db2, db2", written)
 	set(t, "wsrep_reject_queries=NONE", c.Node(1))
-	await(t, "the nodes", all, viaA.up("readers"))
+	testkit.AwaitValue(t, "the nodes", all, viaA.up("readers"))
 	holds(t, "after the return, the writers", "db2, db2", 7*time.Second, both)
 	late := startInstance(t, c)
 	holds(t, "the writer of an instance started later", "db2", time.Second, late.writer)
@@ -172,16 +171,16 @@ func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
 	ofA, ofB = startClients(t, viaA.writes, 2), startClients(t, viaB.writes, 2)
 
 	c.Node(2).Crash()
-	await(t, "clients after the crash", "db1, db1", written)
+	testkit.AwaitValue(t, "clients after the crash", "db1, db1", written)
 	must(t, c.Node(2).Start(t.Context()))
-	await(t, "the nodes", all, viaA.up("readers"))
+	testkit.AwaitValue(t, "the nodes", all, viaA.up("readers"))
 	holds(t, "after the return, the writers", "db1, db1", 7*time.Second, both)
 
 	// Only one of them fails over, and each has clients.
 	must(t, os.WriteFile(a.home+"/disabled.db1", nil, 0o600))
-	await(t, "the writer of the instance with the file", "db3", viaA.up("writer"))
+	testkit.AwaitValue(t, "the writer of the instance with the file", "db3", viaA.up("writer"))
 	must(t, os.Remove(a.home+"/disabled.db1"))
-	await(t, "clients", "db3, db3", written)
+	testkit.AwaitValue(t, "clients", "db3, db3", written)
 	holds(t, "the writers", "db3, db3", 7*time.Second, both)
 }
 
@@ -190,7 +189,7 @@ func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 	port := daemon.FreeAddress(t)
 	serve := startInstance(t, c, "--node-port", "db3="+port, "--available-when-donor", "--max-lag", "3s")
 	p := startProxy(t, c, serve, "backend classic\n option httpchk\n server db3 "+port+" check inter 300ms\n")
-	await(t, "the writer", "db1", p.up("writer"))
+	testkit.AwaitValue(t, "the writer", "db1", p.up("writer"))
 	writers := startClients(t, p.writes, 2)
 	statuses := func() string {
 		status := p.field("readers", "status") // HAProxy ascribes every drain to the agent, if there is one
@@ -201,33 +200,33 @@ func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 	p.Do("set server readers/db3 state maint")
 	holds(t, "drain and maint", "DRAIN MAINT", 2*time.Second, statuses)
 	set(t, "wsrep_reject_queries=ALL", c.Node(2), c.Node(3))
-	await(t, "the nodes by HTTP", "db1", p.up("checked"))
-	await(t, "the node's own port", "", p.up("classic"))
-	await(t, "rejecting", "DOWN MAINT", statuses)
+	testkit.AwaitValue(t, "the nodes by HTTP", "db1", p.up("checked"))
+	testkit.AwaitValue(t, "the node's own port", "", p.up("classic"))
+	testkit.AwaitValue(t, "rejecting", "DOWN MAINT", statuses)
 	if shown := p.field("classic", "last_chk")["db3"]; !strings.Contains(shown, "wsrep_reject_queries") {
 		t.Errorf("HAProxy shows the reason as %q", shown)
 	}
 	set(t, "wsrep_reject_queries=NONE", c.Node(2), c.Node(3))
-	await(t, "the nodes by HTTP", all, p.up("checked"))
-	await(t, "the node's own port", "db3", p.up("classic"))
-	await(t, "after the agent said down and up", "DRAIN MAINT", statuses)
+	testkit.AwaitValue(t, "the nodes by HTTP", all, p.up("checked"))
+	testkit.AwaitValue(t, "the node's own port", "db3", p.up("classic"))
+	testkit.AwaitValue(t, "after the agent said down and up", "DRAIN MAINT", statuses)
 	holds(t, "after the agent said down and up", "DRAIN MAINT", 2*time.Second, statuses)
 	p.Do("set server readers/db2 state ready; set server readers/db3 state ready")
-	await(t, "the nodes", all, p.up("readers"))
+	testkit.AwaitValue(t, "the nodes", all, p.up("readers"))
 
 	backup, err := c.Node(3).DB().Conn(t.Context())
 	must(t, err)
 	_, err = backup.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
 	must(t, err)
-	await(t, "with db3 behind, the nodes", "db1 db2", p.up("readers"))
+	testkit.AwaitValue(t, "with db3 behind, the nodes", "db1 db2", p.up("readers"))
 	_, err = backup.ExecContext(t.Context(), "UNLOCK TABLES")
 	must(t, err)
 	must(t, backup.Close())
-	await(t, "after it caught up, the nodes", all, p.up("readers"))
+	testkit.AwaitValue(t, "after it caught up, the nodes", all, p.up("readers"))
 
 	p.Do("set server writer/db1 state maint; set server readers/db1 state maint")
-	await(t, "with the writer in maintenance, clients", "db2", writers.nodes)
-	await(t, "the writer follows the clients", "db2", p.up("writer"))
+	testkit.AwaitValue(t, "with the writer in maintenance, clients", "db2", writers.nodes)
+	testkit.AwaitValue(t, "the writer follows the clients", "db2", p.up("writer"))
 
 	must(t, c.Node(3).Stop(t.Context()))
 	serve.kill()
@@ -243,15 +242,15 @@ func TestBehindHAProxyAFullWriterKeepsItsClientsAndAReloadMovesNone(t *testing.T
 	c := startCluster(t)
 	p := startProxy(t, c, startInstance(t, c), "")
 	must(t, c.Node(1).Exec(t.Context(), "SET GLOBAL wsrep_desync = ON")) // it passes HAProxy's own check, and is the first in line
-	await(t, "the readers", "db2 db3", p.up("readers"))
-	await(t, "db1 as a writer", "false", func() string { return strconv.FormatBool(strings.Contains(p.up("writer")(), "db1")) })
+	testkit.AwaitValue(t, "the readers", "db2 db3", p.up("readers"))
+	testkit.Await(t, "another writer than db1", func() bool { return !strings.Contains(p.up("writer")(), "db1") })
 	kept := startClients(t, p.writes, 2)
-	await(t, "one writer", "1", func() string { return strconv.Itoa(len(strings.Fields(p.up("writer")()))) })
+	testkit.AwaitValue(t, "the writers", 1, func() int { return len(strings.Fields(p.up("writer")())) })
 	writer := p.up("writer")()
 	// HAProxy cuts the sessions of a spare when the writer comes up, and the spare may be that same node.
 	kept.stop()
 	kept = startClients(t, p.writes, 2)
-	await(t, "the writes", writer, kept.nodes)
+	testkit.AwaitValue(t, "the writes", writer, kept.nodes)
 	cuts := kept.cuts()
 
 	n := c.Node(int(writer[2] - '0'))
@@ -271,7 +270,7 @@ func TestBehindHAProxyAFullWriterKeepsItsClientsAndAReloadMovesNone(t *testing.T
 	for range 3 {
 		p.Reload(p.sections)
 		fresh := startClients(t, p.writes, 2)
-		await(t, "the writes after a reload", writer, fresh.nodes)
+		testkit.AwaitValue(t, "the writes after a reload", writer, fresh.nodes)
 		fresh.stop()
 	}
 	var elsewhere int

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 )
 
@@ -75,11 +76,7 @@ func sessionAnswersAndEnds(t *testing.T, way Transport, name string) {
 	}
 	pid, _ := strconv.Atoi(strings.Fields(parent)[1])
 	s.Close()
-	for end := time.Now().Add(20 * time.Second); syscall.Kill(pid, 0) == nil; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("the shell %d is still there", pid)
-		}
-	}
+	testkit.Await(t, "the end of the shell", func() bool { return syscall.Kill(pid, 0) != nil })
 }
 
 func TestASessionAnswersAndEnds(t *testing.T) {

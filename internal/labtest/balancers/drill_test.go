@@ -130,10 +130,8 @@ func (r *round) play(layout drillLayout, state drillState, deed drillDeed) {
 	time.Sleep(layout.warmUp)
 	var stop func()
 	r.clients, stop = witness.Start(r, r.front.writes, r.front.reads)
-	for limit := time.Now().Add(time.Minute); !r.clients.Content(time.Now().Add(-time.Second)); time.Sleep(time.Second) {
-		if time.Now().After(limit) {
-			r.Fatalf("the clients are not served:\n%s", r.stories())
-		}
+	if !testkit.Eventually(func() bool { return r.clients.Content(time.Now().Add(-time.Second)) }) {
+		r.Fatalf("the clients are not served:\n%s", r.stories())
 	}
 	r.victim = r.node()
 	undo := state.stage(r)

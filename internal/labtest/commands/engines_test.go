@@ -68,7 +68,7 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 			"INSERT INTO apart."+e+" SELECT seq FROM apart.seq_1_to_137")
 	}
 	for _, n := range c.Nodes() {
-		labtest.Exec(t, n, "SET STATEMENT wsrep_sync_wait = 15 FOR INSERT INTO apart.alike VALUES (RAND() * 1000)")
+		labtest.Exec(t, n, "INSERT INTO apart.alike VALUES (RAND() * 1000)")
 	}
 	for _, user := range []string{"mon", "lab"} {
 		t.Run("as "+user+", while one table is locked and one is written", func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -93,14 +94,9 @@ func (b *replicaPair) waitRunning() {
 // waitFor polls SHOW REPLICA STATUS until ok accepts it.
 func (b *replicaPair) waitFor(what string, ok func(link map[string]string) bool) {
 	b.Helper()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
-		link := b.row(b.replica, "SHOW REPLICA STATUS")
-		if ok(link) {
-			return
-		}
-		if time.Now().After(end) {
-			b.Fatalf("no %s: %v", what, link)
-		}
+	var link map[string]string
+	if !testkit.Eventually(func() bool { link = b.row(b.replica, "SHOW REPLICA STATUS"); return ok(link) }) {
+		b.Fatalf("no %s: %v", what, link)
 	}
 }
 

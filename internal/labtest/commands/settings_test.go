@@ -118,7 +118,7 @@ func newSiteOfSettings(t *testing.T) *siteOfSettings {
 		"INSERT INTO orders SELECT seq, CONCAT('é', seq % 7), '2020-01-01', seq / 3 FROM seq_1_to_300",
 		"CREATE TABLE prices (code varchar(9) PRIMARY KEY, cents int) WITH SYSTEM VERSIONING", "INSERT INTO prices VALUES ('ü', 1), ('b', 2)",
 		"CREATE DEFINER = gone@localhost VIEW late AS SELECT id FROM orders")
-	labtest.Exec(t, s.c.Node(2), "SET wsrep_sync_wait = 1", "SELECT * FROM shop.prices", "SET wsrep_on = OFF",
+	labtest.Exec(t, s.c.Node(2), "SET wsrep_on = OFF",
 		"UPDATE shop.orders SET sum = 0 WHERE id = 250", "UPDATE shop.prices SET cents = 5 WHERE code = 'b'")
 	for _, address := range s.c.Addresses() {
 		db, err := sql.Open("mysql", "lab:lab@tcp("+address+")/")

@@ -268,11 +268,7 @@ func (l *bottleneckLab) in(t *testing.T) *bottleneckLab {
 	return l
 }
 
-func (l *bottleneckLab) catchUp() {
-	for _, n := range l.c.Nodes() {
-		must(l.T, n.Exec(context.Background(), "SET wsrep_sync_wait = 1", "SELECT 1 FROM shop.log LIMIT 1", "SET wsrep_sync_wait = 0"))
-	}
-}
+func (l *bottleneckLab) catchUp() { must(l.T, l.c.CatchUp(context.Background())) }
 
 func (l *bottleneckLab) disk(machines []*cluster.Machine, reads, writes int) {
 	for _, m := range machines {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
@@ -104,8 +105,7 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 	t.Run("the site's own plugin stays", func(t *testing.T) { traceBesideOwnPlugin(t, c) })
 	t.Run("an event runs nowhere", func(t *testing.T) {
 		labtest.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
-		const awaitEvent = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT COUNT(*) FROM d.t"
-		labtest.Exec(t, second, "SET GLOBAL event_scheduler = ON", awaitEvent)
+		labtest.Exec(t, second, "SET GLOBAL event_scheduler = ON")
 		wantFinding(t, checkHosts(t, c), "event-runs-nowhere")
 		labtest.Exec(t, first, "DROP EVENT d.tidy")
 	})
@@ -130,14 +130,10 @@ func wantNoTrace(t *testing.T, n *cluster.Node) {
 func interruptTrace(t *testing.T, c *cluster.Cluster) {
 	check := program.Process(t, t.TempDir(), checkArgs(t, c, "--trace")...)
 	program.Must(t, check.Start())
-	for begin := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		if files, _ := filepath.Glob(c.Node(1).DataDir + "/sql_errors*"); files != nil {
-			break
-		}
-		if time.Since(begin) > time.Minute {
-			t.Fatal("the trace does not begin")
-		}
-	}
+	testkit.Await(t, "the trace", func() bool {
+		files, _ := filepath.Glob(c.Node(1).DataDir + "/sql_errors*")
+		return files != nil
+	})
 	program.Must(t, check.Process.Signal(os.Interrupt))
 	if err := check.Wait(); err == nil {
 		t.Error("it exits with 0")

@@ -106,7 +106,6 @@ func (s standstill) openShop(t *testing.T) *stalledShop {
 	shop := &stalledShop{shop: shop{Cluster: c}, t: t, on: map[int]*clients{}}
 	for i, n := range c.Nodes() {
 		n.DB().SetMaxIdleConns(0) // an idle session of root would be one more suspect
-		must(t, n.Exec(t.Context(), "SET wsrep_sync_wait = 1", "SELECT COUNT(*) FROM app.fresh"))
 		shop.on[i+1] = newClients(t, n.Address, true)
 	}
 	return shop

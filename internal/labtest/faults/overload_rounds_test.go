@@ -247,11 +247,7 @@ func startProxySQL(tb testing.TB, nodes []string, pool int) *proxysql.ProxySQL {
 	p := proxysql.Start(tb, proxysql.Config{Tables: tables})
 	// Until its first check of the nodes, ProxySQL sends writers to all of them.
 	const writers = "runtime_mysql_servers WHERE hostgroup_id = 10 AND status = 'ONLINE'"
-	for end := time.Now().Add(time.Minute); len(p.Rows(writers)) != 1; time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			tb.Fatal("ProxySQL has not chosen one writer")
-		}
-	}
+	testkit.AwaitValue(tb, "the writers of ProxySQL", 1, func() int { return len(p.Rows(writers)) })
 	return p
 }
 
@@ -270,11 +266,7 @@ func (o overload) replicate(t *testing.T, s *shop) (check func()) {
 	must(t, replica.Follow(t.Context(), source))
 	return func() {
 		must(t, source.Exec(t.Context(), "CREATE DATABASE arrives"))
-		for end := time.Now().Add(time.Minute); replica.Exec(t.Context(), "USE arrives") != nil; time.Sleep(time.Second) {
-			if time.Now().After(end) {
-				t.Fatal("replication has stopped")
-			}
-		}
+		testkit.Await(t, "replication", func() bool { return replica.Exec(t.Context(), "USE arrives") == nil })
 	}
 }
 

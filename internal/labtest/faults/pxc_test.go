@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -78,11 +79,7 @@ func keepSending(t *testing.T, n *cluster.Node, statements ...string) *atomic.In
 func wantServed(t *testing.T, served *atomic.Int64) {
 	t.Helper()
 	enough := served.Load() + 10
-	for end := time.Now().Add(30 * time.Second); served.Load() < enough; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the client is not served")
-		}
-	}
+	testkit.Await(t, "a served client", func() bool { return served.Load() >= enough })
 }
 
 const update = "UPDATE app.t SET v = v + 1 WHERE id = 1"

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
@@ -136,15 +137,10 @@ func (k *kubeTest) isHealthy(kind model.ManagerKind) *model.Snapshot {
 	}
 	k.keepsSecret("kubectl's arguments or environment", strings.Join(k.kubectls(), "\n"))
 	must(t, console.Cmd.Process.Kill())
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
-		left := k.kubectls()
-		if len(left) == 0 {
-			return s
-		}
-		if time.Now().After(end) {
-			t.Fatalf("left behind: %.70q", left) // without their environment
-		}
+	if !testkit.Eventually(func() bool { return len(k.kubectls()) == 0 }) {
+		t.Fatalf("left behind: %.70q", k.kubectls()) // without their environment
 	}
+	return s
 }
 
 func TestInKubernetesWithMariaDBOperator(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/model"
@@ -20,14 +20,6 @@ func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
-		}
-	}
-	await := func(what string, done func() bool) {
-		t.Helper()
-		for limit := time.Now().Add(2 * time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
-			if time.Now().After(limit) {
-				t.Fatalf("never saw %s", what)
-			}
 		}
 	}
 	want := func(rule string, state model.OutageState, cause string) {
@@ -56,7 +48,7 @@ func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
 	kill(kube.End{ExitCode: 137, Reason: "Error"})
 	node.SetOption("no_such_option", "1")
 	k.Restart(2)
-	await("the start fail", func() bool { return !node.Running() })
+	testkit.Await(t, "the start fail", func() bool { return !node.Running() })
 	kill(kube.End{ExitCode: 1, Reason: "Error"})
 	want("silent", model.OutageFailed, model.CauseOptions)
 
@@ -64,7 +56,7 @@ func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
 	must(node.Wipe(t.Context()))
 	before := len(node.Output())
 	k.Restart(2)
-	await("an SST", func() bool { return strings.Contains(node.Output()[before:], "-> JOINER") })
+	testkit.Await(t, "an SST", func() bool { return strings.Contains(node.Output()[before:], "-> JOINER") })
 	kill(kube.End{ExitCode: 137, Reason: "Error", Probe: "startup"})
 	want("silent", model.OutageFailed, model.CauseProbeSST)
 

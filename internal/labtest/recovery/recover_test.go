@@ -99,10 +99,7 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 	t.Logf("seed %d", seed)
 	different := 0
 	for round := range rounds {
-		for _, n := range c.Nodes() {
-			// A crash during DDL would invalidate the node's position.
-			labtest.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM acks.writes")
-		}
+		must(t, c.CatchUp(t.Context())) // a crash during DDL would invalidate the node's position
 		// With 2, commits are in the OS cache, which survives the process; only with 1 are they on disk.
 		flush := []string{"2", "1"}[round%2]
 		setFlushMode(t, c, flush)
@@ -245,10 +242,6 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "2"))
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)",
 		"INSERT INTO quorum.t VALUES (1)")
-	for _, n := range c.Nodes() {
-		// A crash during DDL would invalidate the node's position.
-		labtest.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM quorum.t")
-	}
 	c.Node(2).Crash()
 	c.Node(3).Crash()
 	if err := c.Node(1).WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"); err != nil {
@@ -288,8 +281,7 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	one, three := c.Node(1), c.Node(3)
 	labtest.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)",
 		"INSERT INTO votes.t VALUES (1, 1), (2, 2)", "GRANT SELECT ON votes.* TO ops") // to compare the survivors
-	labtest.Exec(t, three, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM votes.t",
-		"SET SESSION wsrep_on = OFF", "DELETE FROM votes.t WHERE i = 2")
+	labtest.Exec(t, three, "SET SESSION wsrep_on = OFF", "DELETE FROM votes.t WHERE i = 2")
 	labtest.Exec(t, one, "UPDATE votes.t SET v = 3 WHERE i = 2")
 	if err := three.WaitStatus(t.Context(), "wsrep_local_state", "5"); err != nil {
 		t.Fatal(err)

@@ -57,7 +57,7 @@ func (s *splitBrain) fill(n *cluster.Node, rows int) {
 
 func (s *splitBrain) part(byRestart bool) {
 	ctx, n := s.Context(), s.c.Node(3)
-	labtest.Exec(s.T, n, "SET wsrep_sync_wait = 1", "SELECT * FROM s.log", "SET wsrep_sync_wait = 0")
+	must(s.T, s.c.CatchUp(ctx))
 	if byRestart {
 		must(s.T, n.Stop(ctx))
 		must(s.T, n.SetSafeToBootstrap(true))

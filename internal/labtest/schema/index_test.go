@@ -110,10 +110,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 	}()
 	await := func(what string, ok func() bool) {
 		t.Helper()
-		for end := time.Now().Add(time.Minute); !ok(); time.Sleep(100 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("not seen: %s\n%s", what, out)
-			}
+		if !testkit.Eventually(ok) {
+			t.Fatalf("not seen: %s\n%s", what, out)
 		}
 	}
 	await("a drain", func() bool { return f.Held() != "" })
@@ -241,11 +239,9 @@ func TestAChangeNodeByNodeReachesAnAsynchronousReplica(t *testing.T) {
 	hands := &program.Typist{Answers: []string{"node-by-node", "shop", "q"}}
 	actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), "", o, hands))
 	var name, definition string
-	for end := time.Now().Add(10 * time.Second); !strings.Contains(definition, "by_a"); time.Sleep(time.Second / 5) {
-		if time.Now().After(end) {
-			t.Fatalf("want the index on the replica, got %s", definition)
-		}
+	testkit.Await(t, "the index on the replica", func() bool {
 		row := replica.DB().QueryRowContext(t.Context(), "SHOW CREATE TABLE shop.t")
 		actiontest.Must(t, row.Scan(&name, &definition))
-	}
+		return strings.Contains(definition, "by_a")
+	})
 }

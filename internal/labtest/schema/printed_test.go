@@ -188,7 +188,6 @@ func TestThePrintedCommandsOfDDLAndExplainAddTheirIndex(t *testing.T) {
 	const table = "shop.`it's $t`"
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", mayAlter, "CREATE TABLE "+table+" (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO "+table+" SELECT seq, seq, seq FROM shop.seq_1_to_20000", "ANALYZE TABLE "+table)
-	labtest.Exec(t, c.Node(3), "SET wsrep_sync_wait = 1", "SELECT 1 FROM "+table+" LIMIT 1")
 	config := labtest.Config(t, c, "")
 	for column, args := range map[string][]string{
 		"(`a`)": {"ddl", "--max-stall", "1ns", "-e", "CREATE INDEX by_a ON " + table + " (a)"},

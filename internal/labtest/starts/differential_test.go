@@ -200,7 +200,7 @@ func newBench(t *testing.T, c *cluster.Cluster, joiners int) *bench {
 	// A joiner gets an IST only if the donor's gcache begins well before its position.
 	must(t, b.donor.Exec(t.Context(), "CREATE DATABASE d", "CREATE TABLE d.t (i INT AUTO_INCREMENT PRIMARY KEY)"))
 	must(t, b.donor.Exec(t.Context(), slices.Repeat([]string{"INSERT INTO d.t VALUES ()"}, 50)...))
-	must(t, member.Exec(t.Context(), "SET wsrep_sync_wait=1", "SELECT COUNT(*) FROM d.t"))
+	must(t, c.CatchUp(t.Context()))
 	must(t, member.Stop(t.Context()))
 	must(t, b.donor.Stop(t.Context()))
 	must(t, replaceDir(t.Context(), b.donorData, b.donor.DataDir))

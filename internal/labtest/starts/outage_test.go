@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 	"github.com/galeratop/galeratop/model"
@@ -199,10 +200,8 @@ func (l *outageLab) ends() {
 }
 
 func (l *outageLab) until(what string, done func() bool) {
-	for end := time.Now().Add(40 * time.Second); !done(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			l.Fatalf("waiting for %s\n%s\n%s", what, troubles(l.joiner), troubles(l.donor))
-		}
+	if !testkit.Eventually(done) {
+		l.Fatalf("waiting for %s\n%s\n%s", what, troubles(l.joiner), troubles(l.donor))
 	}
 }
 

@@ -190,3 +190,20 @@ func TestFailedStart(t *testing.T) {
 		t.Errorf("%s is left: %v", filepath.Base(c.Dir), err)
 	}
 }
+
+func TestSetUpWaitsForEachMemberThatAnswers(t *testing.T) {
+	c, ctx := Start(t, 3), t.Context()
+	Must(t, c.Node(1).Exec(ctx, "CREATE DATABASE d", "CREATE TABLE d.t (i INT PRIMARY KEY)",
+		"INSERT INTO d.t SELECT seq FROM d.seq_1_to_100000"))
+	for _, n := range c.Nodes() {
+		var rows int
+		Must(t, n.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM d.t").Scan(&rows))
+		if rows != 100000 {
+			t.Errorf("%s has %d rows", n.Name, rows)
+		}
+	}
+	Must(t, c.Node(3).Hang())
+	Must(t, c.Node(1).WaitStatus(ctx, "wsrep_cluster_size", "2"))
+	Must(t, c.Node(1).Exec(ctx, "CREATE DATABASE e"))
+	Must(t, c.Node(2).Exec(ctx, "USE e"))
+}

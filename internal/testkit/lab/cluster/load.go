@@ -77,14 +77,12 @@ func (c *Cluster) Load(ctx context.Context, o LoadOptions) (*Load, error) {
 		fmt.Sprintf("INSERT IGNORE INTO shop.customers (id, name, email) SELECT seq, CONCAT('Customer ', seq), "+
 			"CONCAT('c', seq, '@example.org') FROM seq_1_to_%d", o.Customers),
 		fmt.Sprintf("INSERT IGNORE INTO shop.items SELECT seq, CONCAT('Item ', seq), 1 + seq %% 90, 1000000 FROM seq_1_to_%d", o.Items))
-	if err := member.Exec(ctx, fill...); err != nil {
+	if err := member.send(ctx, fill); err != nil {
 		return nil, err
 	}
-	for _, n := range o.Nodes { // its clients would fail until it has applied that
-		briefly, stop := context.WithTimeout(ctx, 3*time.Second)
-		_ = n.Exec(briefly, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1 FROM mysql.db LIMIT 1") // it may be down
-		stop()
-	}
+	briefly, stop := context.WithTimeout(ctx, 3*time.Second)
+	_ = member.awaitPeers(briefly) // a test may have blocked one, to see what a load does then
+	stop()
 	ctx, cancel := context.WithCancel(ctx)
 	l := &Load{options: o, cancel: cancel}
 	for i := range o.Threads {

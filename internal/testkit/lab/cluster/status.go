@@ -51,8 +51,16 @@ func (n *Node) closeDB() {
 	}
 }
 
-// Exec runs statements one after the other on one connection as root.
+// Exec runs statements one after the other on one connection as root. If one is a CREATE or a GRANT, it returns
+// when every Synced member has applied them all.
 func (n *Node) Exec(ctx context.Context, statements ...string) error {
+	if err := n.send(ctx, statements); err != nil || !slices.ContainsFunc(statements, isSetUp) {
+		return err
+	}
+	return n.awaitPeers(ctx)
+}
+
+func (n *Node) send(ctx context.Context, statements []string) error {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	conn, err := n.DB().Conn(ctx)

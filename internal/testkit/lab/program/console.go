@@ -14,6 +14,8 @@ import (
 	"charm.land/cvt"
 	"github.com/creack/pty"
 	"golang.org/x/sys/unix"
+
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // Console is a program on an emulated screen of 160x50.
@@ -61,10 +63,8 @@ func (c *Console) Text() string {
 func (c *Console) Shows(pattern string) {
 	c.tb.Helper()
 	wanted := regexp.MustCompile(pattern)
-	for end := time.Now().Add(time.Minute); !wanted.MatchString(c.Text()); time.Sleep(30 * time.Millisecond) {
-		if time.Now().After(end) {
-			c.tb.Fatalf("the screen does not show %s:\n%s", pattern, c.Text())
-		}
+	if !testkit.Eventually(func() bool { return wanted.MatchString(c.Text()) }) {
+		c.tb.Fatalf("the screen does not show %s:\n%s", pattern, c.Text())
 	}
 }
 

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/creack/pty"
+
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // Terminal is the program in a terminal of its own.
@@ -83,10 +85,8 @@ func (x *Terminal) Shows(text string) {
 // Wait fails the test unless the condition comes true in time.
 func (x *Terminal) Wait(what string, ok func() bool) {
 	x.T.Helper()
-	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			x.T.Fatalf("timed out waiting for the program %s; it printed %.3000q", what, x.Text())
-		}
+	if !testkit.Eventually(ok) {
+		x.T.Fatalf("timed out waiting for the program %s; it printed %.3000q", what, x.Text())
 	}
 }
 
