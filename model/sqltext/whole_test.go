@@ -20,3 +20,15 @@ func TestFormsAgreeWithNormalise(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestOurOwnSelectsWithoutATableAreMonitoring(t *testing.T) {
+	for sql, want := range map[string]bool{
+		"SELECT CURRENT_USER()": true,
+		"SELECT TIMESTAMPDIFF(MINUTE, NOW(), NOW()) AS galeratop_january": true,
+		"SELECT TIMESTAMPDIFF(MINUTE, at, NOW()) AS late FROM orders":     false,
+	} {
+		if got := IsMonitoring(Normalise(sql)); got != want {
+			t.Errorf("%s: %t", sql, got)
+		}
+	}
+}

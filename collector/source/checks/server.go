@@ -43,7 +43,8 @@ func readZone(ctx context.Context, session *db.Session, j source.Job) (zone *mod
 		day := fmt.Sprintf("'%d-%02d-15'", j.At.Year(), month)
 		return "TIMESTAMPDIFF(MINUTE, " + day + ", CONVERT_TZ(" + day + ", '+00:00', @@GLOBAL.time_zone))"
 	}
-	err = session.Rows(ctx, "SELECT "+offset(1)+" AS january, "+offset(7)+" AS july", 1, func(r db.Row) {
+	sql := "SELECT " + offset(1) + " AS galeratop_january, " + offset(7) + " AS galeratop_july" // top knows it by that
+	err = session.Rows(ctx, sql, 1, func(r db.Row) {
 		if r.Num(0).Known && r.Num(1).Known {
 			zone = &model.Zone{time.Duration(r.Num(0).V) * time.Minute, time.Duration(r.Num(1).V) * time.Minute}
 		}

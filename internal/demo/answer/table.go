@@ -157,7 +157,7 @@ var dualColumns = []column{
 	{"UNIX_TIMESTAMP()", func(s *Session, _ any) value {
 		return intValue(s.Node.Engine.WallMicro(s.Node.Engine.Clock().UnixMicro()) / 1e6)
 	}},
-	constant("january", intValue(0)), constant("july", intValue(0)), // minutes from UTC
+	constant("galeratop_january", intValue(0)), constant("galeratop_july", intValue(0)), // minutes from UTC
 	{"CLOCK", func(s *Session, _ any) value { return unix(s.Node, s.Node.Engine.Clock()) }},
 }
 
