@@ -30,7 +30,7 @@ func (all *ClientErrors) makeRoom() {
 	if len(all.List) < mostKinds {
 		return
 	}
-	weight := func(e ClientError) float64 { return float64(e.credit) + float64(e.Count) }
+	weight := func(e ClientError) (float64, heavy.Credit) { return float64(e.Count), e.credit }
 	for _, gone := range heavy.Forget(all.List, mostKinds/2, &all.credit, weight) {
 		all.forgotten += gone.Count
 		all.List = slices.DeleteFunc(all.List, func(e ClientError) bool { return e == gone })

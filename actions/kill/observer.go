@@ -72,7 +72,7 @@ func (v *Survey) noteOther(t *thread) {
 		v.others = map[string]int{}
 	}
 	if v.others[t.form] == 0 && len(v.others) == mostForms {
-		weight := func(form string) float64 { return float64(v.others[form]) }
+		weight := func(form string) (float64, heavy.Credit) { return float64(v.others[form]), 0 } // the count has it
 		for _, form := range heavy.Forget(slices.Sorted(maps.Keys(v.others)), mostForms/2, &v.credit, weight) {
 			delete(v.others, form)
 		}

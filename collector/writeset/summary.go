@@ -92,7 +92,7 @@ func (all *counts) of(name string) *Count {
 }
 
 func (all *counts) keep(most int) {
-	weight := func(c *Count) float64 { return float64(c.credit) + float64(c.Bytes) }
+	weight := func(c *Count) (float64, heavy.Credit) { return float64(c.Bytes), c.credit }
 	for _, c := range heavy.Forget(all.kept, most, &all.credit, weight) {
 		all.others.Transactions += c.Transactions
 		all.others.Inserted += c.Inserted

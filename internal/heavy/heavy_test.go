@@ -9,6 +9,7 @@ func TestALightThingThatComesAgainAndAgainOvertakesTheOldOnes(t *testing.T) {
 	type thing struct {
 		id     int
 		weight float64
+		credit Credit
 	}
 	const steady = -1
 	var kept []*thing
@@ -19,10 +20,10 @@ func TestALightThingThatComesAgainAndAgainOvertakesTheOldOnes(t *testing.T) {
 			return
 		}
 		if len(kept) == 40 {
-			gone := Forget(kept, 20, &credit, func(k *thing) float64 { return k.weight })
+			gone := Forget(kept, 20, &credit, func(k *thing) (float64, Credit) { return k.weight, k.credit })
 			kept = slices.DeleteFunc(kept, func(k *thing) bool { return slices.Contains(gone, k) })
 		}
-		kept = append(kept, &thing{id, float64(credit) + weight})
+		kept = append(kept, &thing{id, weight, credit})
 	}
 	for id := range 30 {
 		add(id, 100)
@@ -31,7 +32,8 @@ func TestALightThingThatComesAgainAndAgainOvertakesTheOldOnes(t *testing.T) {
 		add(id, 1)
 		add(steady, 1)
 	}
-	if i := slices.IndexFunc(kept, func(k *thing) bool { return k.id == steady }); i < 0 || kept[i].weight < 4970 {
+	i := slices.IndexFunc(kept, func(k *thing) bool { return k.id == steady })
+	if i < 0 || kept[i].weight+float64(kept[i].credit) < 4970 {
 		t.Errorf("the heaviest is at %d of %d", i, len(kept))
 	}
 }

@@ -36,19 +36,18 @@ func (t *Top) makeRoom() {
 }
 
 // weight is in seconds.
-func (t *Top) weight(d *topDigest) float64 {
-	sum := float64(d.credit)
+func (t *Top) weight(d *topDigest) (sum float64, credit heavy.Credit) {
 	for _, u := range d.uses {
 		m := u.measure(t.slot(), !t.period)
 		sum += m.elapsed().Seconds()
 	}
-	return sum
+	return sum, d.credit
 }
 
-func (t *Top) recentWeight(d *topDigest) (sum float64) {
+func (t *Top) recentWeight(d *topDigest) (sum float64, none heavy.Credit) {
 	d.forget(t.slot())
 	for _, seconds := range d.past {
 		sum += float64(seconds)
 	}
-	return sum
+	return sum, 0
 }

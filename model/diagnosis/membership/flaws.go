@@ -73,7 +73,7 @@ func unequal(_ *rule.View, n *model.Node) *model.Finding {
 		Why:   "Clients get different answers, and a write to such a row can get a node voted out.",
 		Do: []string{
 			"Follow galeratop recover to choose whose rows are kept.",
-			"If you have corrected the rows, run galeratop verify on all tables: this warning ends if they are equal.",
+			"If you have corrected the rows, run galeratop verify on all tables. If they are equal, this warning ends.",
 		},
 		Evidence: []model.Evidence{rule.Reported(n, "differed at "+flaw.At.Local().Format(time.DateTime), flaw.Proof)},
 	}

@@ -106,7 +106,7 @@ func (l *Entries) tallyOf(sql string) *tally {
 
 // evict adds the cheaper half of the statements to the others.
 func (l *Entries) evict() {
-	weight := func(t *tally) float64 { return float64(t.credit) + t.total.Seconds() }
+	weight := func(t *tally) (float64, heavy.Credit) { return t.total.Seconds(), t.credit }
 	for _, t := range heavy.Forget(l.tallies, len(l.tallies)/2, &l.credit, weight) {
 		l.others.add(t)
 		l.bytes -= overhead + len(t.text.key) + len(t.example)
@@ -125,10 +125,12 @@ func (l *Entries) Ranking() *Ranking {
 		}
 		statements = append(statements, t.statement(text, l.period))
 	}
+	notes := []string{"A slow log has only the calls that took longer than long_query_time."}
 	if l.others.calls > 0 {
 		statements = append(statements, l.others.statement(formText{otherStatements, otherStatements}, l.period))
+		notes = append(notes, "There are too many statements to keep. Up to "+duration(model.R(float64(l.credit)))+
+			" of any one may be among the others.")
 	}
-	notes := []string{"A slow log has only the calls that took longer than long_query_time."}
 	if l.rateLimit > 1 {
 		notes = append(notes, fmt.Sprintf("Only 1 in %d was logged (log_slow_rate_limit).", l.rateLimit))
 	}

@@ -91,3 +91,20 @@ func BenchmarkSlowLog(b *testing.B) {
 		l.Ranking()
 	}
 }
+
+func TestAnEarlyHeavyStatementOutlastsAFlatTailAndComesBeforeTheOthers(t *testing.T) {
+	var l Entries
+	l.Add("db1", &slowlog.Entry{Text: "SELECT heavy FROM t", Took: 3 * time.Millisecond})
+	const shapes = 30_000
+	for n := range shapes {
+		l.Add("db1", shapeNamed(n))
+	}
+	r := l.Ranking()
+	if r.Distinct != len(l.tallies) || !r.AtLeast {
+		t.Errorf("%d statements are kept, and %d are counted", len(l.tallies), r.Distinct)
+	}
+	r.Limit(1)
+	if got := r.Statements; len(got) != 2 || got[0].Text != "select heavy from t" || !isOthers(got[1]) {
+		t.Errorf("the first of %d is %q", len(got), got[0].Text)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/privacy"
 	"github.com/galeratop/galeratop/model/sqltext"
@@ -23,10 +24,10 @@ type Ranking struct {
 	Statements []*Statement `json:"statements"`
 	Before     *Period      `json:"before,omitempty"` // what it is compared with
 	Notes      []string     `json:"notes,omitempty"`
-	limited    bool
-	mayMiss    bool    // a statement can have run without being listed
-	allCalls   float64 // of a comparison
-	watched    float64 // the seconds of the period that the figures cover
+	limit      uint         // at which the list ends; 0 if it is whole
+	mayMiss    bool         // a statement can have run without being listed
+	allCalls   float64      // of a comparison
+	watched    float64      // the seconds of the period that the figures cover
 }
 
 // Period is a span of time. An end that is zero is open.
@@ -87,13 +88,17 @@ const otherStatements = "(other statements)"
 func isOthers(s *Statement) bool { return s.Text == otherStatements }
 
 func rank(statements []*Statement, p Period, notes []string) *Ranking {
-	r := &Ranking{Version: 1, From: p.From, To: p.To, Distinct: len(statements), Statements: statements, Notes: notes}
+	r := &Ranking{Version: 1, From: p.From, To: p.To, Statements: statements, Notes: notes}
 	r.watched = p.seconds()
 	slices.SortFunc(statements, func(a, b *Statement) int {
-		return cmp.Or(cmp.Compare(b.Seconds, a.Seconds), cmp.Compare(a.Text, b.Text))
+		othersLast := lists.FalseFirst(isOthers(a), isOthers(b))
+		return cmp.Or(othersLast, cmp.Compare(b.Seconds, a.Seconds), cmp.Compare(a.Text, b.Text))
 	})
 	for _, s := range statements {
 		r.Seconds += s.Seconds
+		if !isOthers(s) {
+			r.Distinct++
+		}
 	}
 	for _, s := range statements {
 		s.Cut = sqltext.IsCut(s.Text)
@@ -138,10 +143,17 @@ func (p Period) Overlaps(from, to time.Time) bool {
 	return !to.Before(p.From) && (p.To.IsZero() || !from.After(p.To))
 }
 
-// Limit keeps the first statements; 0 keeps all.
+// Limit keeps the first statements, and the sum of those that have no row. 0 keeps all.
 func (r *Ranking) Limit(most uint) {
-	if most > 0 && most < uint(len(r.Statements)) {
-		r.Statements, r.limited = r.Statements[:most], true
+	var listed uint
+	r.Statements = slices.DeleteFunc(r.Statements, func(s *Statement) bool {
+		if !isOthers(s) {
+			listed++
+		}
+		return most > 0 && listed > most && !isOthers(s)
+	})
+	if listed > most {
+		r.limit = most
 	}
 }
 

@@ -65,6 +65,9 @@ func (s *Snapshots) Ranking() *Ranking {
 			Text: text, key: foldTables(text), Figures: figuresOf(&r.All), Nodes: map[string]float64{},
 			Schema: cmp.Or(r.ExampleDB, cmp.Or(r.Schemas...)), Example: cmp.Or(r.Example, r.Template),
 		}
+		if isOthers(one) { // its time is less what samples have explained, but its calls are not
+			one.Mean = model.Real{}
+		}
 		if u := r.All.Usage(s.period.seconds()); u.Sampled {
 			one.sightings = u.Calls
 		}

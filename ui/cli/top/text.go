@@ -79,15 +79,15 @@ func (r *Ranking) heading(zone *time.Location) []string {
 	if r.AtLeast {
 		text = "At least " + text
 	}
-	if r.Distinct == 0 {
+	if r.Distinct == 0 && r.Seconds == 0 {
 		text = "No statements"
 	}
 	lines := []string{text + Period{r.From, r.To}.Text(zone) + "."}
 	if r.Before != nil {
 		lines = append(lines, "Compared with the time"+r.Before.Text(zone)+". Changes come first.")
 	}
-	if r.limited {
-		lines = append(lines, fmt.Sprintf("The list ends at %d; --limit shows more.", len(r.Statements)))
+	if r.limit > 0 {
+		lines = append(lines, fmt.Sprintf("The list ends at %d; --limit shows more.", r.limit))
 	}
 	if slices.ContainsFunc(r.Statements, func(s *Statement) bool { return s.Cut }) {
 		lines = append(lines, "A row that ends in … was cut, and sums all statements that begin alike.")
