@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/errorlog"
@@ -119,7 +120,7 @@ type serverRun struct {
 // explainEarlierEnd asks the kernel about the run before that of a running server. The answer no longer changes, so
 // readings that share their answers ask once.
 func (r *Reader) explainEarlierEnd(h *errorlog.Host, zone *time.Location) {
-	answers, run := access.AnswersOf(access.SharingAnswers(r.ctx)), serverRun{r.host, h.LastRun().Start.At.Unix()}
+	answers, run := cmp.Or(access.AnswersOf(r.ctx), new(sync.Map)), serverRun{r.host, h.LastRun().Start.At.Unix()}
 	stored, _ := answers.Load(run)
 	kills, wasRead := stored.(kernelKills)
 	if !wasRead {
