@@ -114,8 +114,9 @@ func (s *State) HowToRead(facts *Facts, copyDir string) []ShellStep {
 			programs.dump+client+" --no-create-info --skip-triggers --complete-insert --skip-add-locks "+
 				"--skip-disable-keys SCHEMA TABLE >>~/kept-rows.sql"),
 	}, ShellStep{
-		Why:  "Stop that server, and remove the clone.",
-		Line: in("{ "+programs.admin+client+" shutdown; cd ..; }", "rm -r "+dir),
+		Why: "Stop that server, and remove the clone.",
+		// The server still removes files of its own when the client returns, and rm -r fails at one that has vanished.
+		Line: in("{ "+programs.admin+client+" shutdown; cd ..; }", "rm -rf "+dir),
 	})
 }
 
