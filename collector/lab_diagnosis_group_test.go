@@ -164,6 +164,7 @@ func diagnoseSlowApplier(t *testing.T, c *cluster.Cluster) {
 	schema.Stop()
 	must(t, c.CatchUp(ctx))
 	letGo := holdLock(ctx, t, c.Node(4), "LOCK TABLES shop.orders READ")
+	defer letGo() // after a failure, the writers could not be stopped
 	startWriters(ctx, t, c, c.Node(1))
 	f := w.expect(incident{
 		rule: "no-writes", level: model.LevelCritical, within: 15, title: "No writes for ",

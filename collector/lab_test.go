@@ -207,7 +207,7 @@ func syncWait(t *testing.T, c *cluster.Cluster) {
 	_, err = lock.ExecContext(ctx, "FLUSH TABLES WITH READ LOCK")
 	must(t, err)
 	defer func() { _, _ = lock.ExecContext(ctx, "UNLOCK TABLES") }()
-	must(t, c.Node(1).Exec(ctx, "DROP DATABASE IF EXISTS waits")) // after a CREATE, Exec would wait for db2
+	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS waits"))
 	w := watchFirst(t, c, "mon")
 	for range 3 {
 		s := w.next()

@@ -37,7 +37,7 @@ func (n *Node) awaitPeers(ctx context.Context) error {
 			if theirs, at := peer.progress(ctx); theirs != group || at >= seqno {
 				break
 			}
-			time.Sleep(10 * time.Millisecond)
+			time.Sleep(25 * time.Millisecond)
 		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("%s does not apply seqno %d of %s: %w", peer.Name, seqno, n.Name, ctx.Err())
@@ -54,7 +54,10 @@ func (n *Node) progress(ctx context.Context) (group string, seqno int64) {
 	if hung, _ := threadsStopped(n.PID()); hung {
 		return "", 0
 	}
-	status, _ := n.Status(ctx, "wsrep_local_state_comment", "wsrep_incoming_addresses", "wsrep_last_committed")
+	// A session that stayed would be one more suspect in a test of locks.
+	db := n.openAsRoot(map[string]string{"wsrep_sync_wait": "0"})
+	defer func() { _ = db.Close() }()
+	status, _ := n.statusFrom(ctx, db, "wsrep_local_state_comment", "wsrep_incoming_addresses", "wsrep_last_committed")
 	seqno, err := strconv.ParseInt(status["wsrep_last_committed"], 10, 64)
 	if err != nil || status["wsrep_local_state_comment"] != "Synced" {
 		return "", 0

@@ -29,18 +29,22 @@ func (n *Node) DB() *sql.DB {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.db == nil {
-		cfg := mysql.NewConfig()
-		cfg.User, cfg.Net, cfg.Addr = "root", "unix", n.Socket
-		cfg.Timeout = 2 * time.Second
-		cfg.Logger = &mysql.NopLogger{} // broken connections are expected here
-		connector, err := mysql.NewConnector(cfg)
-		if err != nil {
-			panic(err) // the configuration is constant
-		}
-		n.db = sql.OpenDB(connector)
+		n.db = n.openAsRoot(nil)
 		n.db.SetMaxIdleConns(1)
 	}
 	return n.db
+}
+
+func (n *Node) openAsRoot(variables map[string]string) *sql.DB {
+	cfg := mysql.NewConfig()
+	cfg.User, cfg.Net, cfg.Addr, cfg.Params = "root", "unix", n.Socket, variables
+	cfg.Timeout = 2 * time.Second
+	cfg.Logger = &mysql.NopLogger{} // broken connections are expected here
+	connector, err := mysql.NewConnector(cfg)
+	if err != nil {
+		panic(err) // the configuration is constant
+	}
+	return sql.OpenDB(connector)
 }
 
 func (n *Node) closeDB() {
@@ -78,13 +82,17 @@ func (n *Node) send(ctx context.Context, statements []string) error {
 
 // Status returns the named status variables, or all wsrep_* ones without names.
 func (n *Node) Status(ctx context.Context, names ...string) (map[string]string, error) {
+	return n.statusFrom(ctx, n.DB(), names...)
+}
+
+func (n *Node) statusFrom(ctx context.Context, db *sql.DB, names ...string) (map[string]string, error) {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	query := "SHOW GLOBAL STATUS LIKE 'wsrep%'"
 	if len(names) > 0 {
 		query = "SHOW GLOBAL STATUS WHERE Variable_name IN ('" + strings.Join(names, "','") + "')"
 	}
-	rows, err := n.DB().QueryContext(ctx, query)
+	rows, err := db.QueryContext(ctx, query)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", n.Name, err)
 	}
