@@ -221,7 +221,10 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 // binary, and the start itself reads them again: see ForNewStart. r may be nil.
 func (r *Reading) hasRecentStart(now time.Time) bool {
 	const lasts = 20 * time.Second
-	return r != nil && r.Start != nil && r.InstalledErr == nil && now.Sub(r.Start.Around.At) < lasts
+	if r == nil || r.Start == nil || r.InstalledErr != nil {
+		return false
+	}
+	return now.Sub(r.Start.Around.At) < lasts
 }
 
 // readStart adds the facts of the next start.

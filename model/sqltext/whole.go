@@ -111,7 +111,7 @@ func Brief(form string) string {
 // looksAtServer matches the normal forms of what galeratop sends to watch a server.
 var looksAtServer = regexp.MustCompile(
 	`(?i)^(show|set session|set names) |^(select|set) @@|^select .* as galeratop_|` +
-		`^select (connection_id|current_user|unix_timestamp|utc_timestamp)\b|` +
+		`^select (connection_id|unix_timestamp|utc_timestamp)\b|^select current_user\(\)$|` +
 		`^select .*\b(information_schema|performance_schema|mysql)\.`)
 
 // IsMonitoring reports whether a normal form only looks at the server, as the statements of galeratop do.

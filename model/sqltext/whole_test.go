@@ -23,7 +23,8 @@ func TestFormsAgreeWithNormalise(t *testing.T) {
 
 func TestOurOwnSelectsWithoutATableAreMonitoring(t *testing.T) {
 	for sql, want := range map[string]bool{
-		"SELECT CURRENT_USER()": true,
+		"SELECT CURRENT_USER(), total FROM orders":                        false,
+		"SELECT CURRENT_USER()":                                           true,
 		"SELECT TIMESTAMPDIFF(MINUTE, NOW(), NOW()) AS galeratop_january": true,
 		"SELECT TIMESTAMPDIFF(MINUTE, at, NOW()) AS late FROM orders":     false,
 	} {
