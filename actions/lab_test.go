@@ -11,11 +11,13 @@ import (
 	"github.com/galeratop/galeratop/collector/db/privilege"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestPlansCheckPrivilegesOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	c := cluster.Start(t, 2)
 	for name, grant := range map[string]string{"readme": "PROCESS", "wide": "SUPER"} {
 		actiontest.Must(t, c.Node(1).Exec(t.Context(),

@@ -12,12 +12,14 @@ import (
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
 // TestARealClusterWithANodeBehindNAT has db2 announce an address at which only the test listens.
 func TestARealClusterWithANodeBehindNAT(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	must(t, err)
@@ -29,7 +31,8 @@ func TestARealClusterWithANodeBehindNAT(t *testing.T) {
 			_ = conn.Close()
 		}
 	}()
-	c := cluster.Start(t, 3, cluster.WithNodeOption("db2", "wsrep_node_incoming_address", l.Addr().String()))
+	c := cluster.Start(t, 3, cluster.WithNodeOption("db2", "wsrep_node_incoming_address", l.Addr().String()),
+		cluster.WithTimeouts(cluster.Short))
 	runSteps(t, c, []labStep{
 		{"it is read at the address that works", func(t *testing.T, c *cluster.Cluster) { keptAtItsAddress(t, c, l.Addr().String()) }},
 		{"monitors are no clients", monitorsAreNoClients},

@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestAHealthyLinkRaisesNothing keeps a replica busy and restarts both servers repeatedly. Warnings are allowed only
 // while a server is down.
 func TestAHealthyLinkRaisesNothing(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	for name, pair := range map[string]func(*testing.T) (source, replica *cluster.Node){"MariaDB": mariadbPair, "MySQL": freshMySQLPair, "into a cluster": clusterPair} {
 		t.Run(name, func(t *testing.T) {
@@ -167,7 +169,8 @@ func freshMySQLPair(t *testing.T) (source, replica *cluster.Node) {
 func clusterPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
 	ctx := timeoutContext(t, 5*time.Minute)
-	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithLifetime(2*time.Hour))
+	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithLifetime(2*time.Hour),
+		cluster.WithTimeouts(cluster.Short))
 	source, err := c.Plain(ctx)
 	must(t, err)
 	source.SetOption("server_id", "99")

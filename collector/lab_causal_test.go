@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
 func TestACausalReadIsMeasuredOnDemandAndHangsAlone(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 2)
 	ctx := timeoutContext(t, time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)"))
@@ -49,11 +51,9 @@ func TestACausalReadIsMeasuredOnDemandAndHangsAlone(t *testing.T) {
 }
 
 func TestACausalReadDoesNotKeepAnEvictedServerFromStopping(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 3)
 	ctx := timeoutContext(t, 2*time.Minute)
-	for _, n := range c.Nodes() { // or the frozen node would notice by itself that it is alone
-		must(t, n.Exec(ctx, "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT90S;evs.suspect_timeout=PT80S'"))
-	}
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
 	w.Demand(model.SubjectCausalRead)

@@ -3,13 +3,13 @@ package collector
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,15 +41,17 @@ var causeAccounts = []string{"least", "lab"}
 // TestCausesOnARealCluster holds a node up in several ways. Consoles that watched and checks that start late must name
 // the same cause. db1 does not list its locks, db2 does by a plugin, db3 by performance_schema.
 func TestCausesOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	t.Parallel()
 	c := cluster.Start(t, 3,
 		cluster.WithNodeOption("db2", "plugin_load_add", "metadata_lock_info"),
 		cluster.WithNodeOption("db3", "performance_schema", "ON"),
-		cluster.WithNodeOption("db3", "performance_schema_instrument", "'wait/lock/metadata/sql/mdl=ON'"))
+		cluster.WithNodeOption("db3", "performance_schema_instrument", "'wait/lock/metadata/sql/mdl=ON'"),
+		cluster.WithTimeouts(cluster.Short))
 	must(t, c.Node(1).Exec(timeoutContext(t, time.Minute), "CREATE DATABASE app", "CREATE USER least@'%' IDENTIFIED BY 'least'",
 		"GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR ON *.* TO least@'%'", "GRANT SELECT ON mysql.wsrep_cluster_members TO least@'%'",
 		"GRANT SELECT ON mysql.gtid_slave_pos TO least@'%'", "GRANT SELECT ON performance_schema.* TO least@'%'"))
-	long := os.Getenv("GALERATOP_LAB") == "long"
+	long := tier.InRounds()
 	for _, held := range heldCases {
 		for i, n := range c.Nodes() {
 			if long || held.node == i+1 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 )
@@ -71,6 +72,7 @@ func newsOf(n *cluster.Node) func(context.Context, *model.Node) (source.LogNews,
 }
 
 func TestDeadlocksAndConflictsAreToldApart(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema())
 	must(t, c.Node(1).Exec(timeoutContext(t, time.Minute), deadlockSetup...))
@@ -135,6 +137,7 @@ func TestDeadlocksAndConflictsAreToldApart(t *testing.T) {
 }
 
 func TestDeadlocksOnAMySQLServer(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80, tier.OnMySQL84)
 	t.Parallel()
 	n := cluster.StartMySQL(t, 1)[0]
 	must(t, n.Exec(t.Context(), deadlockSetup...))

@@ -9,13 +9,15 @@ import (
 
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestASplitBrainOutlivesItsMergeOnARealCluster covers each way in which Galera reunites the sides of a split brain.
 func TestASplitBrainOutlivesItsMergeOnARealCluster(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	runSteps(t, c, []labStep{
 		{"the minority rejoins by IST, and all is green", mergedByIST},
 		{"the majority is turned away", turnedAway},

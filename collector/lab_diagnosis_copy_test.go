@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -94,8 +95,9 @@ func sizes(c *cluster.Cluster) func(context.Context, *model.Node, model.Flavour)
 
 // An rsync SST blocks writes on the donor until it ends.
 func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	ctx := timeoutContext(t, 4*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE copied", "CREATE TABLE copied.t (i INT AUTO_INCREMENT PRIMARY KEY, b LONGBLOB)"))
 	for range 12 {

@@ -8,15 +8,18 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestDiagnosisOfGroupsOnARealCluster covers what needs four nodes: even splits, arbitrators, and three survivors of a
 // failure.
 func TestDiagnosisOfGroupsOnARealCluster(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	// With Galera's own timeouts a lost arbitrator holds up commits for much longer than one that leaves.
-	c := cluster.Start(t, 4, cluster.WithProvider("gcs.fc_limit=8;evs.suspect_timeout=PT5S;evs.inactive_timeout=PT10S"), cluster.WithPartitions())
+	c := cluster.Start(t, 4, cluster.WithProvider("gcs.fc_limit=8"),
+		cluster.WithTimeouts("evs.suspect_timeout=PT5S;evs.inactive_timeout=PT10S"), cluster.WithPartitions())
 	runSteps(t, c, []labStep{
 		{"an incremental transfer", diagnoseIncremental},
 		{"an arbitrator makes four odd", diagnoseArbitrator},

@@ -5,14 +5,16 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestAPartitionIsNoBootstrapOnARealCluster cuts off a recently restarted node and makes it Primary, then splits the
 // cluster three ways.
 func TestAPartitionIsNoBootstrapOnARealCluster(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	ctx := timeoutContext(t, 4*time.Minute)
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))

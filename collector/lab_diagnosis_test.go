@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -99,8 +100,9 @@ func watchAll(t *testing.T, c *cluster.Cluster) *watcher {
 
 // TestDiagnosisOnARealCluster causes each incident on real nodes and checks the finding, its evidence and the verdict.
 func TestDiagnosisOnARealCluster(t *testing.T) {
+	tier.Gate(t, tier.Heavy, tier.On105, tier.On118, tier.MidUpgrade)
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithProvider("gcs.fc_limit=8"))
+	c := cluster.Start(t, 3, cluster.WithProvider("gcs.fc_limit=8"), cluster.WithTimeouts(cluster.Short))
 	runSteps(t, c, []labStep{
 		{"a healthy cluster has nothing worse than a notice", diagnoseHealthy},
 		{"a killed server", diagnoseCrash},

@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model/galera"
 )
 
 // A joiner's gcache starts where it joined. However little it holds, it keeps growing until it wraps around.
 func TestAYoungGcacheIsToldFromAFullOneOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := cluster.Start(t, 3) // gcache.size=16M
 	ctx := timeoutContext(t, 4*time.Minute)

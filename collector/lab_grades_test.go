@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 )
@@ -39,6 +40,7 @@ func coldVerdict(t *testing.T, c *cluster.Cluster, account, rule string, verdict
 }
 
 func TestSymptomsThatAreHabitsOnlyGetANotice(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	began := time.Now()
 	c := installed(t)
@@ -58,6 +60,7 @@ func TestSymptomsThatAreHabitsOnlyGetANotice(t *testing.T) {
 }
 
 func TestSymptomsOfSettingsOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := installed(t, cluster.WithNodeOption("db3", "log_bin", "binlog"), cluster.WithNodeOption("db3", "binlog_ignore_db", "app"),
 		cluster.WithNodeOption("db2", "log_bin", "binlog"))
@@ -86,6 +89,7 @@ func TestSymptomsOfSettingsOnARealCluster(t *testing.T) {
 }
 
 func TestWriteStopsThatNoKillEnds(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := installed(t)
 	must(t, c.Node(1).Exec(t.Context(), "INSTALL SONAME 'metadata_lock_info'"))
@@ -101,6 +105,7 @@ func TestWriteStopsThatNoKillEnds(t *testing.T) {
 }
 
 func TestSymptomsAreNotMadeOfUnusualCommands(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := installed(t)
 	w := watch(t, Options{Seeds: c.Addresses(), Driver: credentials("least"), Interval: 500 * time.Millisecond})

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -47,19 +46,12 @@ func hang(ctx context.Context, t *testing.T, w *watcher, c *cluster.Cluster, vic
 		n := named(s, victim.Name)
 		return n.Link == model.LinkStale && n.Age > 0 && n.Sample != nil && !n.Rates.Committed.Known
 	})
-	// The other nodes keep updating on every tick.
-	seen := map[string]time.Time{}
-	for from := w.newest().Tick; w.last.Tick < from+4; w.next() {
-		if w.last.Tick == from {
-			continue
-		}
-		for _, o := range others(c, victim) {
-			n := named(w.last, o.Name)
-			if !n.Up() || n.Sample.At.Before(seen[o.Name]) || n.Age >= w.last.Interval {
-				testkit.Harm(t, "%s hangs and %s loses its pace:\n%s", victim.Name, o.Name, describeNodes(w.last))
-			}
-			seen[o.Name] = n.Sample.At
-		}
+	for _, o := range others(c, victim) {
+		since := time.Now()
+		w.shows(o.Name+" is read in time while "+victim.Name+" hangs", func(s *model.Snapshot) bool {
+			n := named(s, o.Name)
+			return n.Up() && n.Sample.At.After(since) && n.Age < s.Interval
+		})
 	}
 	must(t, victim.Resume())
 	_, err := victim.Status(ctx, "wsrep_ready")

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -104,6 +105,7 @@ func (b *inspectFixture) written(ctx context.Context) (n int) {
 }
 
 func TestThreadsOfARealServerAreInspected(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.OnOtherLTS)
 	for name, options := range map[string][]cluster.Option{
 		"performance_schema off": nil,
 		"performance_schema on":  {cluster.WithPerformanceSchema()},

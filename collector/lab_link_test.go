@@ -6,13 +6,15 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestBadLinksOnARealCluster drops packets between nodes: all stay Synced, but write throughput collapses.
 func TestBadLinksOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	runSteps(t, c, []labStep{
 		{"a quarter of the packets to one node is lost", diagnoseLoss},
 		{"a cable that flaps", diagnoseFlaps},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -89,6 +90,7 @@ func (w *watcher) nobodyWaits() {
 }
 
 func TestLocksOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.OnOtherLTS)
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("max_connections", "900"))
 	ctx := timeoutContext(t, 4*time.Minute)

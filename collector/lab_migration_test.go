@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,6 +23,7 @@ var block = regexp.MustCompile("(?s)```(sql|sh)\n(?:-- (?:on|look on) ([a-z0-9-]
 // TestTheMigrationPageIsTrue does what docs/replication.md says, in its order and with its own
 // commands, while clients write.
 func TestTheMigrationPageIsTrue(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	page, err := os.ReadFile(filepath.Join("..", "docs", "replication.md"))
 	must(t, err)

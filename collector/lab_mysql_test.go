@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/topsql"
 )
@@ -26,6 +27,7 @@ type mysqlPair struct {
 
 // TestMySQLServers runs a real MySQL source and replica through typical incidents.
 func TestMySQLServers(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80, tier.OnMySQL84)
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 2)
 	p := &mysqlPair{source: servers[0], replica: servers[1]}
@@ -322,7 +324,7 @@ func mysqlPurges(t *testing.T, p *mysqlPair) {
 // mysqlGroup switches the pair to Group Replication.
 func mysqlGroup(t *testing.T, p *mysqlPair) {
 	if p.source.MySQLSeries() == "5.7" {
-		t.Skip("Group Replication is read from MySQL 8.0 on")
+		t.Skip(tier.Moot + "Group Replication is read from MySQL 8.0 on")
 	}
 	ctx := timeoutContext(t, 2*time.Minute)
 	var seats []string

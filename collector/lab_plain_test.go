@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestServersWithoutGaleraBesideARealCluster distinguishes asynchronous replicas from members with Galera switched off,
 // which need opposite advice.
 func TestServersWithoutGaleraBesideARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("server_id", "7"), cluster.WithOption("log_slave_updates", "ON"))
 	runSteps(t, c, []labStep{

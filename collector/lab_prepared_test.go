@@ -6,11 +6,13 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // The status query is longer than its result, so it is prepared, unless the server refuses.
 func TestTheStatementOfEachTickIsSentOnce(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	ctx := timeoutContext(t, time.Minute)
 	for _, kept := range []string{"100", "0"} {

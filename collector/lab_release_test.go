@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
 // TestEachReleaseIsUnderstood has what was seen to differ between the releases of MariaDB.
 func TestEachReleaseIsUnderstood(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.OnOtherLTS)
 	t.Parallel()
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema(), cluster.WithOption("userstat", "ON"),
 		cluster.WithOption("wsrep_slave_threads", "4"))

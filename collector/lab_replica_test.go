@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestTroubleOfAPlainReplicaIsNamed uses the cluster only to host its standalone servers.
 func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
 	ctx := timeoutContext(t, 3*time.Minute)

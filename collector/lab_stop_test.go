@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,15 +13,18 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // TestWriteStopsOnARealCluster stalls all commits in several ways. The verdict must name the cause and blame nothing
 // else.
 func TestWriteStopsOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	t.Parallel()
 	disk := smallDisk(t)
-	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "log_bin", filepath.Join(disk, "binlog")), cluster.WithOption("log_slave_updates", "ON"))
+	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "log_bin", filepath.Join(disk, "binlog")), cluster.WithOption("log_slave_updates", "ON"),
+		cluster.WithTimeouts(cluster.Short))
 	ctx := timeoutContext(t, 5*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS big", "CREATE USER migrator@'%' IDENTIFIED BY 'm'", "GRANT ALL ON *.* TO migrator@'%'"))
 	runSteps(t, c, []labStep{
@@ -35,10 +39,7 @@ func TestWriteStopsOnARealCluster(t *testing.T) {
 // smallDisk mounts a file system of a few megabytes.
 func smallDisk(t *testing.T) string {
 	t.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" {
-		return ""
-	}
-	dir := filepath.Join(os.TempDir(), fmt.Sprintf("small-disk-%d", os.Getpid())) // the server's user may not enter t.TempDir
+	dir := filepath.Join(os.TempDir(), "small-disk-"+rand.Text()) // the server's user may not enter t.TempDir
 	must(t, os.Mkdir(dir, 0o755))
 	asRoot(t, "mount", "-t", "tmpfs", "-o", "size=24m,mode=777", "tmpfs", dir)
 	t.Cleanup(func() {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -46,6 +47,7 @@ func coldFinding(t *testing.T, c *cluster.Cluster, rule string, facts ...string)
 
 // TestStrainOnARealCluster has MariaDB's defaults on db1, and performance_schema on db2.
 func TestStrainOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	// Not parallel: it takes all cores.
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db2", "performance_schema", "ON"),
 		cluster.WithNodeOption("db1", "innodb_buffer_pool_size", "64M"))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,11 +23,12 @@ import (
 // It writes those of the version that it runs on; for MariaDB 11.8 see the package
 // cluster.
 func TestRecordStreams(t *testing.T) {
+	tier.OnRequest(t)
 	if os.Getenv("GALERATOP_STREAMS") != "write" {
 		t.Skip("GALERATOP_STREAMS=write records the streams anew")
 	}
 	ctx := timeoutContext(t, 10*time.Minute)
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	load, err := c.Load(ctx, cluster.LoadOptions{Threads: 3, Pause: 10 * time.Millisecond})
 	must(t, err)
 	defer load.Stop()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -125,6 +126,7 @@ var symptomCases = []symptomCase{
 // TestSymptomsOnARealCluster makes an application fail in ways that leave all nodes Synced. db1 has MariaDB's defaults,
 // db2 performance_schema, db3 a binary log.
 func TestSymptomsOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithNodeOption("db2", "performance_schema", "ON"),
 		cluster.WithNodeOption("db3", "log_bin", "binlog"))
@@ -250,6 +252,7 @@ func allNodesLeave(t *testing.T, c *cluster.Cluster) {
 
 // TestSymptomsOnAMySQLServer stands in for Percona XtraDB Cluster too: both tell only through performance_schema.
 func TestSymptomsOnAMySQLServer(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80, tier.OnMySQL84)
 	t.Parallel()
 	n := cluster.StartMySQL(t, 1)[0]
 	must(t, n.Exec(t.Context(), "CREATE DATABASE app"))
@@ -266,7 +269,7 @@ func TestSymptomsOnAMySQLServer(t *testing.T) {
 	} {
 		t.Run(rule, func(t *testing.T) {
 			if rule == "logins-refused" && n.MySQLSeries() == "5.7" {
-				t.Skip("with skip_name_resolve, MySQL 5.7 counts a refused login as it does a check of the port")
+				t.Skip(tier.Moot + "with skip_name_resolve, MySQL 5.7 counts a refused login as it does a check of the port")
 			}
 			stage(startApplication(t, n))
 			w := watch(t, Options{Seeds: []string{n.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})

@@ -2,7 +2,6 @@ package collector
 
 import (
 	"context"
-	"os"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -34,10 +33,7 @@ var mixOrder = []struct {
 func needsSysbench(t *testing.T) {
 	t.Helper()
 	if _, err := exec.LookPath("sysbench"); err != nil {
-		if os.Getenv("GALERATOP_LAB") != "" {
-			t.Fatal("sysbench is not installed")
-		}
-		t.Skip("sysbench is not installed")
+		testkit.Lacks(t, "sysbench is not installed")
 	}
 }
 

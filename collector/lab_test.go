@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -33,7 +34,8 @@ func runSteps(t *testing.T, c *cluster.Cluster, parts ...labStep) {
 
 // TestOnARealCluster runs a three-node cluster through typical incidents.
 func TestOnARealCluster(t *testing.T) {
-	c := cluster.Start(t, 3, cluster.WithOption("extra_port", "13399"))
+	tier.Nightly(t)
+	c := cluster.Start(t, 3, cluster.WithOption("extra_port", "13399"), cluster.WithTimeouts(cluster.Short))
 	runSteps(t, c, labStep{"no connection is left behind", nothingLeft})
 	// The leak check above must not see goroutines of parallel tests.
 	t.Parallel()
@@ -70,8 +72,9 @@ func watchFirst(t *testing.T, c *cluster.Cluster, user string) *watcher {
 
 // TestOneSeedFindsAllOfAFreshInstallation uses servers without a configured port, which announce port 0.
 func TestOneSeedFindsAllOfAFreshInstallation(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithDefaultPort())
+	c := cluster.Start(t, 3, cluster.WithDefaultPort(), cluster.WithTimeouts(cluster.Short))
 	said, err := c.Node(1).Status(t.Context(), "wsrep_incoming_addresses")
 	must(t, err)
 	if !strings.Contains(said["wsrep_incoming_addresses"], ":0,") {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/topsql"
@@ -148,6 +148,7 @@ func worst(t *testing.T, top *topsql.Top, since bool) *topsql.Row {
 }
 
 func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	t.Parallel()
 	needsSysbench(t)
 	c := cluster.Start(t, 3, cluster.WithPerformanceSchema())
@@ -159,7 +160,7 @@ func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
 		t.Fatalf("the bad query: %+v", r)
 	}
 	if math.Abs(here.Share.V-x.part) > 0.15 {
-		testkit.Harm(t, "its share on db2 is %.2f, by the clients' clock %.2f", here.Share.V, x.part)
+		t.Errorf("its share on db2 is %.2f, by the clients' clock %.2f", here.Share.V, x.part)
 	}
 	if r.Example == "" || !strings.Contains(strings.Join(sqltext.StatementTables(r.Example), " "), "seq_1_to_1000") {
 		t.Errorf("its example is %q", r.Example)
@@ -188,6 +189,7 @@ func TestTopQueriesWithPerformanceSchemaOnARealCluster(t *testing.T) {
 }
 
 func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	t.Parallel()
 	needsSysbench(t)
 	c := cluster.Start(t, 3)
@@ -200,7 +202,7 @@ func TestTopQueriesBySamplingOnARealCluster(t *testing.T) {
 	}
 	// Two standard errors of the sampling, and what the clients' clock adds.
 	if math.Abs(here.Share.V-x.part) > here.Margin.V+0.05 {
-		testkit.Harm(t, "its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
+		t.Errorf("its share on db2 is %.2f ± %.2f, by the clients' clock %.2f", here.Share.V, here.Margin.V, x.part)
 	}
 	x.mixInOrder(t, "db1", 2)
 	x.mixInOrder(t, "db3", 2)

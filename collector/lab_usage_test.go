@@ -7,16 +7,19 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestUsageFollowsTheLoadOfARealNode(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithPerformanceSchema(), cluster.WithOption("innodb_flush_log_at_trx_commit", "1"))
 	usageFollowsTheLoad(t, c.Node(1), "SET GLOBAL userstat = ON")
 }
 
 func TestUsageFollowsTheLoadOfMySQL(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80, tier.OnMySQL84)
 	t.Parallel()
 	usageFollowsTheLoad(t, cluster.StartMySQL(t, 1)[0],
 		"UPDATE performance_schema.setup_consumers SET ENABLED = 'YES' WHERE NAME = 'events_statements_cpu'")

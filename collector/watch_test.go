@@ -3,7 +3,6 @@ package collector
 import (
 	"context"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit"
 	agreement "github.com/galeratop/galeratop/internal/testkit/agree"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -115,7 +115,7 @@ func (w *watcher) within(ticks uint64, what string, ok func(*model.Snapshot) boo
 
 // patience is by how many refreshes a state may be late. Real servers can be starved, so there the delay is a score.
 func patience() uint64 {
-	if os.Getenv("GALERATOP_LAB") == "" {
+	if !tier.Asked() {
 		return 0
 	}
 	return 60
@@ -174,7 +174,7 @@ func synced(count int) func(*model.Snapshot) bool {
 
 // rounds returns long with GALERATOP_LAB=long, else short.
 func rounds(short, long int) int {
-	if os.Getenv("GALERATOP_LAB") == "long" {
+	if tier.InRounds() {
 		return long
 	}
 	return short

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -54,6 +55,7 @@ func TestTheWorkedExamplesApplyToTheSource(t *testing.T) {
 }
 
 func TestTheWorkedExamplesBuildAndRunOnARealServer(t *testing.T) {
+	tier.Nightly(t)
 	node := cluster.Start(t, 1).Nodes()[0]
 	binary := build(t, examples(t))
 	must(t, node.Exec(t.Context(), "CREATE DATABASE leaky", "SET GLOBAL max_connections = 30"))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func labSetting(t *testing.T, n *lab.Node, name string) string {
@@ -16,6 +17,7 @@ func labSetting(t *testing.T, n *lab.Node, name string) string {
 
 // Each action is checked against the servers themselves.
 func TestActionsOnRealNodesAreDoneFromTheKeyboard(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := lab.Start(t, 3)
 	s := labConsole(t, c)
@@ -99,8 +101,9 @@ func stopsOne(t *testing.T, c *lab.Cluster, s *labScreen) {
 // TestOperationsOnRealHostsAreDoneFromTheKeyboard brings single nodes of a real
 // cluster back, key by key, from the menu of actions.
 func TestOperationsOnRealHostsAreDoneFromTheKeyboard(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := lab.Start(t, 3)
+	c := lab.Start(t, 3, lab.WithTimeouts(lab.Short))
 	createTable(t, c, "back")
 	s := rescueConsole(t, c, 160, 50)
 	for _, part := range []struct {
@@ -146,9 +149,7 @@ func forcesSST(t *testing.T, c *lab.Cluster, s *labScreen) {
 }
 
 func returnsTheEvicted(t *testing.T, c *lab.Cluster, s *labScreen) {
-	for _, n := range c.Nodes() { // which would expel it by themselves within seconds
-		execOn(t, n, "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT90S;evs.suspect_timeout=PT80S'")
-	}
+	lab.Must(t, c.SetTimeouts(t.Context(), lab.Long)) // or the group would expel it by itself
 	if err := c.Node(2).Hang(); err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // labClient is a session of an application.
@@ -73,6 +74,7 @@ func (s *labScreen) killRoot(x *labClient, node string, holds int) {
 
 // Checked from the clients' side: the waiters proceed and nobody else is affected.
 func TestKillingTheRootFromThePaneClearsWhatItHoldsUp(t *testing.T) {
+	tier.Gate(t, tier.On105)
 	t.Parallel()
 	c := lab.Start(t, 3)
 	if err := c.Node(1).Exec(

@@ -13,11 +13,13 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
 // TestLinksOfMySQLServersAreMendedKeyByKey begins when a replica has stopped already, on a small terminal.
 func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	servers := lab.StartMySQL(t, 3)
 	source, heir, replica := servers[0], servers[1], servers[2]
@@ -55,8 +57,10 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 
 // The console starts when the member that replicated has died, while the source is being written.
 func TestTheLinkOfADeadMemberIsTakenOverKeyByKey(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := lab.Start(t, 3, lab.WithOption("log_bin", "binlog"), lab.WithOption("log_slave_updates", "ON"))
+	c := lab.Start(t, 3, lab.WithOption("log_bin", "binlog"), lab.WithOption("log_slave_updates", "ON"),
+		lab.WithTimeouts(lab.Short))
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	source, err := c.Plain(ctx)

@@ -10,10 +10,12 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
 func TestAConsoleThatComesLateShowsRealLogsAndWhatTheyTell(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := lab.Start(t, 2)
 	if err := c.Node(2).Stop(t.Context()); err != nil {

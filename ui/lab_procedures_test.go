@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -52,8 +53,9 @@ func checkWhole(t *testing.T, c *lab.Cluster, table string) {
 // TestARealFullCrashIsRecoveredKeyByKey takes three real servers down at different
 // positions and brings them back with keys alone.
 func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := lab.Start(t, 3, lab.WithOption("innodb_flush_log_at_trx_commit", "2"))
+	c := lab.Start(t, 3, lab.WithOption("innodb_flush_log_at_trx_commit", "2"), lab.WithTimeouts(lab.Short))
 	createTable(t, c, "crash")
 	s := rescueConsole(t, c, 80, 24)
 	c.Node(1).Crash()
@@ -86,8 +88,9 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 
 // One server of three survives and refuses queries.
 func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := lab.Start(t, 3)
+	c := lab.Start(t, 3, lab.WithTimeouts(lab.Short))
 	createTable(t, c, "quorum")
 	s := rescueConsole(t, c, 160, 50)
 	c.Node(1).Crash()
@@ -108,8 +111,9 @@ func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 // TestARealSplitBrainIsHealedBySSTKeyByKey lets two sides take writes that the
 // other never sees.
 func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
-	c := lab.Start(t, 3, lab.WithPartitions())
+	c := lab.Start(t, 3, lab.WithPartitions(), lab.WithTimeouts(lab.Short))
 	one, three := c.Node(1), c.Node(3)
 	execOn(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))", "INSERT INTO split.t VALUES (1, 'both')")
 	s := rescueConsole(t, c, 160, 50)
@@ -151,6 +155,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 // TestRealServersAreRestartedOneAfterTheOtherKeyByKey restarts three real servers
 // under load: each rejoins by IST, and writes never fail for want of a quorum.
 func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := lab.Start(t, 3)
 	load, err := c.Load(t.Context(), lab.LoadOptions{Threads: 3, Items: 1000, Pause: 20 * time.Millisecond})

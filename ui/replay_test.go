@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -212,7 +213,8 @@ func TestAReplayShowsWhatTheLiveConsoleShowed(t *testing.T) {
 }
 
 func TestASplitOfARealClusterAndItsHealingAreReplayedAsTheyWere(t *testing.T) {
-	c := lab.Start(t, 3, lab.WithPartitions())
+	tier.Gate(t)
+	c := lab.Start(t, 3, lab.WithPartitions(), lab.WithTimeouts(lab.Short))
 	go func() {
 		time.Sleep(10 * time.Second)
 		_ = c.Partition(t.Context(), []*lab.Node{c.Node(1), c.Node(2)}, []*lab.Node{c.Node(3)})

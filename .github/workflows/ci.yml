@@ -21,7 +21,7 @@ jobs:
       - id: list
         env:
           # These need programs that neither Debian nor conda-forge has. They get no job, which would show as passed.
-          NOT_RUN: mariadb-11.4|mariadb-12.3|operator|monitors|images|pxc|drill-proxysql|drill-maxscale
+          NOT_RUN: mariadb-11.4|mariadb-12.3|operator|proxysql|maxscale|images|pxc|drill-proxysql|drill-maxscale|overloads-proxysql
         run: |
           echo "::warning title=Not run::$NOT_RUN"
           all=$(.ci/long --list | sed 's/^/long /'; .ci/rounds --list | sed 's/^/rounds 15 /')
@@ -33,7 +33,7 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     container:
       image: debian:12
       options: --privileged --cgroupns=host
@@ -48,6 +48,6 @@ jobs:
         with:
           node-version: 26
       - uses: mamba-org/setup-micromamba@v3
-        if: matrix.part == 'long managers' || matrix.part == 'long extras' || matrix.part == 'long schema-releases' || contains(matrix.part, 'mysql-')
+        if: matrix.part == 'long gate' || matrix.part == 'long nightly' || contains(matrix.part, 'mysql-')
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/${{ matrix.part }}

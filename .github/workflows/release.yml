@@ -14,8 +14,6 @@ jobs:
     container:
       image: debian:12
       options: --privileged --cgroupns=host
-    env:
-      GALERATOP_EXCUSED: monitors pxc images operator # neither Debian nor conda-forge has their programs
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev bzip2
       - uses: actions/checkout@v7
@@ -29,7 +27,7 @@ jobs:
           node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/long
+      - run: .ci/long gate race release page vulnerabilities
   release:
     needs: [test, gate]
     runs-on: ubuntu-latest

@@ -10,7 +10,7 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:12
-      options: --privileged # network namespaces, and a root directory with MariaDB 11.8
+      options: --privileged # for namespaces
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev
       - uses: actions/checkout@v7

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -26,6 +27,7 @@ func look(t *testing.T, c *actiontest.Console) *Survey {
 }
 
 func TestALimitOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	c, web := actiontest.StartShop(t)
 	n, session := c.Node(1), actions.Session{}
 	for _, n := range c.Nodes() { // ALTER USER would then stay on its node
@@ -107,6 +109,7 @@ func standingOn(t *testing.T, c *actiontest.Console, dir string) []model.Account
 }
 
 func TestAStoredLimitFindsItsRealCluster(t *testing.T) {
+	tier.Gate(t)
 	limited, namesake, dir := cluster.Start(t, 1), cluster.Start(t, 1), t.TempDir()
 	cluster.Must(t, os.CopyFS(dir, os.DirFS("../../testdata/stored/limits")))
 	cluster.Must(t, limited.Node(1).Exec(t.Context(), "CREATE USER app WITH MAX_USER_CONNECTIONS 1"))
@@ -126,6 +129,7 @@ func TestAStoredLimitFindsItsRealCluster(t *testing.T) {
 }
 
 func TestTheDefinerOfARealProcedureIsNotLimited(t *testing.T) {
+	tier.Gate(t)
 	c, web := actiontest.StartShop(t)
 	console := actiontest.LabConsole(t, c, "lab", actions.Session{})
 	for user, host := range map[string]string{"anywhere": "%", "here": "localhost"} {

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -78,6 +79,7 @@ func (c *checkouts) plan(t *testing.T) *actions.Plan {
 }
 
 func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	c := startCheckouts(t, "SELECT SLEEP(3) FROM app.coupons WHERE code = 7")
 	replica, err := c.Plain(t.Context())
@@ -97,6 +99,7 @@ func TestAnIndexIsBuiltBesideRealTransactionsAndAbortsNone(t *testing.T) {
 }
 
 func TestABuildMakesRoomForItselfOnAFullRealNode(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	c := startCheckouts(t, "SELECT SLEEP(3) FROM app.coupons WHERE code = 7")
 	p, admin := c.plan(t), actiontest.LabClient(t, c.Node(1), "")
@@ -113,6 +116,7 @@ func TestABuildMakesRoomForItselfOnAFullRealNode(t *testing.T) {
 }
 
 func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	c := startCheckouts(t, "SELECT SLEEP(25) FROM app.coupons WHERE code = 7")
 	run := c.console.Start(t.Context(), c.plan(t))
@@ -127,6 +131,7 @@ func TestABuildOnOneRealNodeGivesWayToAnApplier(t *testing.T) {
 }
 
 func TestAPresetChangeAtOnceStopsIfRealTransactionsHaveBegunSince(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	c := startCheckouts(t, "SELECT SLEEP(25) FROM app.coupons WHERE code = 7")
 	calm := *c.plan(t).Subject.(*AtOnce)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -180,7 +180,7 @@ func (ch *churn) choose(s *model.Snapshot) map[threads.ThreadKey]*victim {
 // client side who was hit.
 func nobodyElse(t *testing.T, c *cluster.Cluster) {
 	want := int64(400)
-	if os.Getenv("GALERATOP_LAB") == "long" {
+	if tier.InRounds() {
 		want = 10_000
 	}
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})

@@ -15,12 +15,14 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
 // The subtests share one cluster, and each leaves it healthy.
 func TestKillOnARealCluster(t *testing.T) {
+	tier.Quick(t, tier.On105, tier.OnOtherLTS)
 	c := cluster.Start(t, 3, cluster.WithOption("max_connections", "1000"),
 		// For a replica, whose dump thread may not be killed.
 		cluster.WithNodeOption("db1", "log_bin", "binlog"), cluster.WithNodeOption("db1", "server_id", "101"))
@@ -193,15 +195,8 @@ func bigRollback(t *testing.T, c *cluster.Cluster) {
 	t.Logf("%q", seen)
 }
 
-// inCertification freezes a member, which blocks every commit. The EVS timeouts are raised, or the group would drop the
-// member after three seconds.
+// inCertification freezes a member, which blocks every commit.
 func inCertification(t *testing.T, c *cluster.Cluster) {
-	patience := func(ctx context.Context, options string) {
-		for _, n := range c.Nodes() {
-			actiontest.Must(t, n.Exec(ctx, "SET GLOBAL wsrep_provider_options = '"+options+"'"))
-		}
-	}
-	patience(t.Context(), "evs.inactive_timeout=PT2M;evs.suspect_timeout=PT1M")
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	client := actiontest.LabClient(t, c.Node(1), "killing")
 	id := idOf(t, client)
@@ -229,7 +224,6 @@ func inCertification(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, n.WaitStatus(t.Context(), "wsrep_cluster_size", "3"))
 		actiontest.Must(t, n.WaitSynced(t.Context()))
 	}
-	patience(t.Context(), "evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S")
 }
 
 // withoutPrivilege sends the KILL as an account that has less than the plan was told.
@@ -252,6 +246,7 @@ func outsidePrimary(t *testing.T, c *cluster.Cluster) {
 	client := actiontest.LabClient(t, lonely, "")
 	id := idOf(t, client)
 	ended := background(t.Context(), client, "SELECT SLEEP(600)")
+	actiontest.Must(t, c.SetTimeouts(t.Context(), cluster.Short))
 	actiontest.Must(t, lonely.Isolate(t.Context()))
 	thread := console.Thread("the sleeper outside of the Primary Component", func(t *threads.Thread) bool {
 		return t.ID == id && t.Node.Name == lonely.Name && t.Active() && t.Node.Status().Ready == model.Off

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model/overload"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -29,6 +30,7 @@ func look(t *testing.T, c *actiontest.Console) *Survey {
 }
 
 func TestASweepOnARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	c, web := actiontest.StartShop(t)
 	web.SetMaxIdleConns(50)
 	console := actiontest.LabConsole(t, c, "dba", actions.Session{})
@@ -56,11 +58,12 @@ func TestASweepOnARealCluster(t *testing.T) {
 	}
 	// The server accepts a query ID until the next statement has got its own, so a starved one lets a few through.
 	if share := testkit.Percent(int(hitNext.Load()), status.Killed); share > 1 {
-		testkit.Harm(t, "%.1f %% of the kills have hit the next statement", share)
+		t.Errorf("%.1f %% of the kills have hit the next statement", share)
 	}
 }
 
 func TestTheSignsOfACallHoldOnARealServer(t *testing.T) {
+	tier.Gate(t)
 	c, web := actiontest.StartShop(t)
 	const pause = "SELECT SLEEP(0.4) AS %s FROM app.t"
 	body := func(name string) string { return fmt.Sprintf(pause, name) }
@@ -110,6 +113,7 @@ func TestTheSignsOfACallHoldOnARealServer(t *testing.T) {
 }
 
 func TestARealCheckoutThatSharesTheStatementIsSpared(t *testing.T) {
+	tier.Gate(t)
 	c, web := actiontest.StartShop(t)
 	const shared = "SELECT SLEEP(4) FROM app.t"
 	var bought atomic.Int64
@@ -138,6 +142,7 @@ func TestARealCheckoutThatSharesTheStatementIsSpared(t *testing.T) {
 }
 
 func TestNoRealClientCommitsTheHalfThatAKillHasLeft(t *testing.T) {
+	tier.Quick(t)
 	c, web := actiontest.StartShop(t)
 	cluster.Must(t, c.Node(1).Exec(t.Context(), "CREATE TABLE app.log (id SERIAL, v INT)"))
 	const first, read = "INSERT INTO app.log (v) VALUES (1)", "SELECT SLEEP(20) FROM app.t"

@@ -9,11 +9,13 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // The replica has two sources, and one channel name needs quoting.
 func TestChannelsOfMySQLServersAreMendedOneByOne(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL80)
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 3)
 	m := &mysqlTrio{T: t, source: servers[0], heir: servers[1], replica: servers[2]}
@@ -49,6 +51,7 @@ func TestChannelsOfMySQLServersAreMendedOneByOne(t *testing.T) {
 
 // A long transaction fails at its end, while other appliers have the next ones ready.
 func TestMySQLServersWithoutGTIDsSkipOneTransactionOnly(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL80)
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 2, cluster.WithOption("gtid_mode", "OFF"), cluster.WithOption("enforce_gtid_consistency", "OFF"))
 	m := &mysqlTrio{T: t, source: servers[0], replica: servers[1]}

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -61,6 +62,7 @@ func (m *mysqlTrio) waitRefused(n *cluster.Node, id, value, reason string) {
 // A replica with parallel appliers skips a failed transaction and changes source, both under writes and after its
 // source has died.
 func TestLinksOfMySQLServersAreMovedAndMended(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL80, tier.OnMySQL84)
 	t.Parallel()
 	servers := cluster.StartMySQL(t, 3)
 	m := &mysqlTrio{T: t, source: servers[0], heir: servers[1], replica: servers[2]}

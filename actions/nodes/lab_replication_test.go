@@ -15,14 +15,17 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // The member that replicates from outside crashes under writes and another takes over. No write is lost or applied
 // twice.
 func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
+	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"),
+		cluster.WithTimeouts(cluster.Short))
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	do := func(n *cluster.Node, statements ...string) {
@@ -100,6 +103,7 @@ func TestALinkIntoARealClusterIsTakenOver(t *testing.T) {
 
 // One of two replicas is pointed at the other.
 func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)

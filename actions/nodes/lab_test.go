@@ -12,13 +12,15 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // The subtests share one cluster. All but the last leave it healthy.
 func TestActionsOnNodesOfARealCluster(t *testing.T) {
+	tier.Gate(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE acting", "CREATE TABLE acting.stock (id INT PRIMARY KEY)"))
 	for _, part := range []struct {
 		name string
@@ -140,10 +142,7 @@ func reconnectNode(t *testing.T, c *cluster.Cluster) {
 
 func evictAndBack(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
-	// Raise the timeouts, or the group would drop the node by itself within seconds.
-	for _, n := range c.Nodes() {
-		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT60S;evs.suspect_timeout=PT50S'"))
-	}
+	actiontest.Must(t, c.SetTimeouts(t.Context(), cluster.Long)) // or the group would drop the node by itself
 	actiontest.Must(t, c.Node(3).Hang())
 	mustRun(console, "db3", "evict", "", "steps took effect")
 	for _, i := range []int{1, 2} {
@@ -158,9 +157,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 	})
 	reconnectAtRisk(console, "db3")
 	mustRun(console, "db3", "unevict", "", "steps took effect")
-	for _, n := range c.Nodes() {
-		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S'"))
-	}
+	actiontest.Must(t, c.SetTimeouts(t.Context(), cluster.Short))
 }
 
 func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -116,22 +117,26 @@ func (c *labConsole) drive(t *testing.T, plans int) *steps.Move {
 }
 
 func TestThreeNodesAreRestartedUnderLoadOneAfterTheOther(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	t.Parallel()
 	rollUnderLoad(t, cluster.Start(t, 3))
 }
 
 // TestThreeNodesAreUpgradedUnderLoad goes from the installed MariaDB to 11.8.
 func TestThreeNodesAreUpgradedUnderLoad(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	t.Parallel()
 	upgradeUnderLoad(t, "11.8.", cluster.WithUpgrade(cluster.FindRelease(t, "trixie")))
 }
 
 func TestTheInstalledReleaseIsUpgradedToMariaDB114(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.To114)
 	t.Parallel()
 	upgradeUnderLoad(t, "11.4.", cluster.WithUpgrade(cluster.NamedRelease(t, cluster.MariaDB114)))
 }
 
 func TestThePreviousSeriesIsUpgradedToMariaDB123(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.To123)
 	t.Parallel()
 	next := cluster.NamedRelease(t, cluster.MariaDB123)
 	upgradeUnderLoad(t, "12.3.", cluster.WithRelease(cluster.FindRelease(t, "trixie")), cluster.WithUpgrade(next))

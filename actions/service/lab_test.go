@@ -13,13 +13,15 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Every host operation runs on one three-node cluster. Each subtest leaves it healthy.
 func TestOperationsOnTheHostsOfARealCluster(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithProvider("gcache.name=custom.cache"))
+	c := cluster.Start(t, 3, cluster.WithProvider("gcache.name=custom.cache"), cluster.WithTimeouts(cluster.Short))
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE hosts", "CREATE TABLE hosts.t (i INT PRIMARY KEY, v INT)", "INSERT INTO hosts.t VALUES (1, 1), (2, 2)"))
 	for _, part := range []struct {
 		name string
@@ -253,8 +255,9 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 }
 
 func TestAJoinStopsWaitingWhenItsRealDonorsDie(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	console := hostConsole(t, c)
 	mustRun(console, "db3", Stop, "stopped at seqno")
 	awaitDown(console, "db3")

@@ -10,12 +10,14 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
 // Only a real start shows whether a line in an option file works.
 func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	node, session := c.Node(2), actions.Session{Cluster: "shop"}
@@ -82,7 +84,7 @@ func TestEachKindOfSettingOutlastsARealRestart(t *testing.T) {
 	if changes := forecast(); len(changes) > 0 {
 		t.Errorf("after the restart, the next one is said to change %+v", changes)
 	}
-	for _, e := range append(wanted, Edit{Name: "evs.suspect_timeout", Value: "PT3S"}) { // the last is in the lab's list
+	for _, e := range append(wanted, Edit{Name: "evs.suspect_timeout", Value: "PT60S"}) { // the last is in the lab's list
 		if a, _, _ := settings.AssignmentOf(console.Latest().Node(id), e.Name); !settings.Agrees(e.Name, a.Value, e.Value) {
 			t.Errorf("%s is %q after the restart; want %q", e.Name, a.Value, e.Value)
 		}

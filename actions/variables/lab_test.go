@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis/configuration"
 	"github.com/galeratop/galeratop/model/settings"
@@ -20,6 +21,7 @@ import (
 
 // The subtests share one cluster, and each reverts its changes.
 func TestSettingsOfARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "innodb_autoinc_lock_mode", "1"), cluster.WithNodeOption("db2", "max_connect_errors", "77"),
 		cluster.WithNodeOption("db3", "max_connect_errors", "77"), cluster.WithNodeOption("db3", "wsrep_sst_auth", "sst:secret"))

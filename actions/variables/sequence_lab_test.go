@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/settings"
 )
@@ -64,6 +65,7 @@ func newSequence(t *testing.T) *sequence {
 }
 
 func TestANodeStartsWithTheValueThatWasWrittenLast(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	t.Parallel()
 	s := newSequence(t)
 	for range 3 {
@@ -195,6 +197,7 @@ func (s *sequence) restartAndCompare() {
 }
 
 func TestAnEarlierReleasesFileIsMovedOnARealServer(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	t.Parallel()
 	s := newSequence(t)
 	n := s.cluster.Node(1)

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -105,6 +106,7 @@ const (
 )
 
 func TestARealHAProxyIsReadAndChangedInEveryWay(t *testing.T) {
+	tier.Quick(t)
 	for _, way := range []string{"socket", "host", "page"} {
 		t.Run(way, func(t *testing.T) {
 			servers, front, stats := append(greeters(t, 2), daemon.FreeAddress(t)), daemon.FreeAddress(t), daemon.FreeAddress(t)
@@ -152,6 +154,7 @@ func TestARealHAProxyIsReadAndChangedInEveryWay(t *testing.T) {
 }
 
 func TestWhatARealHAProxyHidesIsFound(t *testing.T) {
+	tier.Quick(t)
 	servers, front := append(greeters(t, 2), daemon.FreeAddress(t)), daemon.FreeAddress(t)
 	h := haproxy.Start(t, "lb1", haproxy.OneWriter(front, servers, "stick-table type ip size 1", "stick on dst"))
 	c := balancer.New(h.Settings())
@@ -177,6 +180,7 @@ func TestWhatARealHAProxyHidesIsFound(t *testing.T) {
 }
 
 func TestARealHAProxyThatMayOnlyBeRead(t *testing.T) {
+	tier.Quick(t)
 	servers, stats := greeters(t, 1), daemon.FreeAddress(t)
 	h := haproxy.Start(t, "lb1", haproxy.OneWriter(daemon.FreeAddress(t), servers)+page(stats, ""))
 	denied := func(err error) bool {
@@ -200,6 +204,7 @@ func TestARealHAProxyThatMayOnlyBeRead(t *testing.T) {
 }
 
 func TestARealHAProxyEndsOnlySessionsThatTheServerHasClosed(t *testing.T) {
+	tier.Quick(t)
 	front := daemon.FreeAddress(t)
 	h := haproxy.Start(t, "lb1", haproxy.OneWriter(front, greeters(t, 1)))
 	admin, user := balancer.New(h.Settings()), h.Settings()
@@ -240,6 +245,7 @@ func (c lookUps) Write(line []byte) (int, error) {
 }
 
 func TestARealHAProxyIsAskedOnlyForItsNewSessions(t *testing.T) {
+	tier.Quick(t)
 	front, asked := daemon.FreeAddress(t), 0
 	settings := haproxy.Start(t, "lb1", haproxy.OneWriter(front, greeters(t, 1))).Settings()
 	dial := settings.Dial
@@ -288,6 +294,7 @@ func TestARealHAProxyIsAskedOnlyForItsNewSessions(t *testing.T) {
 }
 
 func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
+	tier.Quick(t)
 	for option, want := range map[string]model.Queue{
 		"default-server maxconn 2": {Pool: "galera", Limit: 2, Waiting: 3, Wait: 3 * time.Second},
 		"maxconn 2":                {Pool: "galera", Limit: 2, Frontend: true},

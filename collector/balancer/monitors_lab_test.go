@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/maxscale"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // These hold the stand-ins to the real programs: the same cases run on both.
@@ -82,6 +83,7 @@ func (p realProxySQL) Begin(hostgroup int, _ string) (server, seenAs string) {
 }
 
 func TestARealProxySQLIsLikeItsStandIn(t *testing.T) {
+	tier.OnRequest(t, tier.WithProxySQL)
 	daemon.Program(t, proxysql.Variable)
 	nodes := startRealNodes(t)
 	for name, run := range proxySQLCases {
@@ -98,6 +100,7 @@ func TestARealProxySQLIsLikeItsStandIn(t *testing.T) {
 
 // A login that is misread never ends. The admin port serves one statement at a time, so these take turns.
 func TestNoColdLoginToARealProxySQLHangs(t *testing.T) {
+	tier.OnRequest(t, tier.WithProxySQL)
 	const logins, pollTimeout = 500, 5 * time.Second
 	p := proxysql.Start(t, proxysql.Config{})
 	took := make([]time.Duration, logins)
@@ -121,6 +124,7 @@ type realMaxScale struct {
 func (realMaxScale) Check() { time.Sleep(5 * realInterval) }
 
 func TestARealMaxScaleIsLikeItsStandIn(t *testing.T) {
+	tier.OnRequest(t, tier.WithMaxScale)
 	daemon.Program(t, maxscale.Variable)
 	nodes := startRealNodes(t)
 	for name, run := range maxScaleCases {

@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -103,6 +104,7 @@ func (s *ruleSite) wait() string {
 }
 
 func TestQueryRulesOnARealProxySQL(t *testing.T) {
+	tier.OnRequest(t, tier.WithProxySQL)
 	daemon.Program(t, proxysql.Variable)
 	n := cluster.Start(t, 1).Node(1)
 	cluster.Must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.t (id SERIAL, v INT)"))

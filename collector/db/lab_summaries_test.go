@@ -9,10 +9,12 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestSummariesCountWhatAClientDid(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	c := cluster.Start(t, 1, cluster.WithPerformanceSchema(), cluster.WithOption("userstat", "ON"))
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE who", "CREATE TABLE who.`a b` (id INT PRIMARY KEY, n INT)",
 		"CREATE PROCEDURE who.fill() INSERT INTO who.`a b` SELECT seq, IF(seq = 1, SLEEP(0.2), 0) FROM who.seq_1_to_50",

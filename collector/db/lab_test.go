@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestNoCounterOfARealServerFalls(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 1)
 	load, err := c.Load(t.Context(), cluster.LoadOptions{Pause: 10 * time.Millisecond})
 	if err != nil {

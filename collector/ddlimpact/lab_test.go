@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl/script"
 )
@@ -117,6 +118,7 @@ func failuresOnData(t *testing.T, n *lab.Node) {
 }
 
 func TestChangesAreJudgedOnARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	c := lab.Start(t, 2, lab.WithNodeOption("db2", "plugin_load_add", "metadata_lock_info"))
 	one, two := c.Node(1), c.Node(2)
 	everywhere(t, c, smallTables+filled("big", 100_000, 1))
@@ -186,6 +188,7 @@ func TestChangesAreJudgedOnARealCluster(t *testing.T) {
 }
 
 func TestRowsDivergeWhereThatIsForeseen(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	c := lab.Start(t, 2)
 	everywhere(t, c, smallTables)
 	for sql, differs := range computedValues {
@@ -207,6 +210,7 @@ func TestRowsDivergeWhereThatIsForeseen(t *testing.T) {
 }
 
 func TestChangesAreJudgedOnMySQLWithoutGalera(t *testing.T) {
+	tier.Nightly(t)
 	n := lab.StartMySQL(t, 1, lab.WithPerformanceSchema())[0]
 	hold(t, n, smallTables+"UPDATE performance_schema.setup_instruments SET ENABLED = 'YES' WHERE NAME LIKE '%/mdl';"+
 		"CREATE TABLE big (id serial, k int); INSERT INTO big (k) VALUES (1);"+
@@ -241,6 +245,7 @@ func longestWait(t *testing.T, n *lab.Node, do func()) (longest time.Duration) {
 }
 
 func TestTheRealStallIsInsideTheRange(t *testing.T) {
+	tier.OnRequest(t)
 	c := lab.Start(t, 3, lab.WithOption("innodb_buffer_pool_size", "256M"))
 	everywhere(t, c, smallTables+filled("narrow", 400_000, 0))
 	everywhere(t, c, filled("medium", 120_000, 5)+filled("wide", 30_000, 40))

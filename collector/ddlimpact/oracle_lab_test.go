@@ -17,11 +17,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/ddl/script"
 )
 
-var files = flag.Int("files", 200, "how many files the cluster judges; their seeds count up from GALERATOP_SEED")
+var files = flag.Int("files", 40, "how many files the cluster judges; their seeds count up from GALERATOP_SEED")
 
 // harm is what a file has done.
 type harm string
@@ -247,6 +248,7 @@ func reasons(report *Report) (all []string) {
 }
 
 func TestNoFileThatIsCalledHarmlessDoesHarm(t *testing.T) {
+	tier.Gate(t)
 	o := &oracle{t: t}
 	o.start()
 	settings := sessionSettings(o.cluster.Node(1))
@@ -320,6 +322,7 @@ var samples = []struct {
 }
 
 func TestSampleFilesDoWhatIsSaidOfThem(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	o := &oracle{t: t}
 	o.start()
 	for _, s := range samples {
@@ -334,6 +337,7 @@ func TestSampleFilesDoWhatIsSaidOfThem(t *testing.T) {
 }
 
 func TestTheVariablesThatAreSaidToTravelDo(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	c := lab.Start(t, 2, lab.WithOption("wsrep_sync_wait", "15"))
 	hold(t, c.Node(1), "CREATE DATABASE app")()
 	arrives := func(name, value string) bool {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/db"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // repeat runs a client's step again and again, until stop is called.
@@ -84,6 +85,7 @@ func toolFor(t *testing.T, seed *lab.Node, sql string) string {
 }
 
 func TestTheOnlineToolKeepsEveryRowAsPrinted(t *testing.T) {
+	tier.Gate(t)
 	c := lab.Start(t, 3, lab.WithOption("character_set_server", "utf8mb4"))
 	if _, err := exec.LookPath("pt-online-schema-change"); err != nil {
 		t.Skip("percona-toolkit is not installed")

@@ -106,10 +106,7 @@ func TestTheServersFaultsAreItsErrors(t *testing.T) {
 func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 	t.Parallel()
 	if missing := cluster.Missing(); missing != nil {
-		if os.Getenv("GALERATOP_LAB") != "" {
-			t.Fatal(missing)
-		}
-		t.Skip(missing)
+		testkit.Lacks(t, missing.Error())
 	}
 	testkit.SkipIfShort(t)
 	random := rand.New(rand.NewPCG(3, 4))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 	"github.com/galeratop/galeratop/model/history"
@@ -328,6 +329,7 @@ func TestABackupIsToldFromWhatAnSSTHasLeft(t *testing.T) {
 }
 
 func TestADataDirectoryWithAnAwkwardNameIsReadThroughARealSSHServer(t *testing.T) {
+	tier.Nightly(t)
 	way := transport.Transport{Prefix: hosttest.StartSSHD(t).Prefix("id", "known_hosts")}
 	home := t.TempDir()
 	mark := filepath.Join(home, "mark")

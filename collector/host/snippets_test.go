@@ -9,16 +9,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/model/settings"
 )
 
 func TestMyPrintDefaultsReadsBackOptionFileSnippets(t *testing.T) {
 	reader, err := exec.LookPath("my_print_defaults")
 	if err != nil {
-		if os.Getenv("GALERATOP_LAB") != "" {
-			t.Fatal("my_print_defaults is not installed, and GALERATOP_LAB is set")
-		}
-		t.Skip("my_print_defaults is not installed")
+		testkit.Lacks(t, "my_print_defaults is not installed")
 	}
 	values := []string{
 		"", "ON", "200", "a b", " led and trailed ", "#", "a#b", "it's", `"`, `'"'`, `'quoted'`, `"quoted"`, `\`, `\n`, `a\`, `\"`, `'#"`, "gcache.size=1G; gcs.fc_limit=100", ";",

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -94,10 +95,7 @@ func completeParts(t *testing.T, path string) []byte {
 
 func TestARecorderThatIsKilledLosesNothingOfWhatWasWritten(t *testing.T) {
 	t.Parallel()
-	rounds := 10
-	if os.Getenv("GALERATOP_LAB") == "long" {
-		rounds = 100
-	}
+	rounds := testkit.ShortCount(80)
 	path := filepath.Join(t.TempDir(), "killed.gtr")
 	var before []byte
 	for range rounds {

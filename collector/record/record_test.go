@@ -176,8 +176,10 @@ func TestNothingElseIsOverwritten(t *testing.T) {
 }
 
 func TestOtherToolsCanReadARecording(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") == "" {
-		t.Skip("it needs zstd and jq: GALERATOP_LAB=1")
+	for _, tool := range []string{"zstd", "jq"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			testkit.Lacks(t, err.Error())
+		}
 	}
 	text, err := exec.CommandContext(t.Context(), "sh", "-c", `zstdcat "$0" | jq -r '.nodes[0].name'`, written(t, 70)).Output()
 	if err != nil || string(text) != strings.Repeat(recorded(0).Nodes[0].Name+"\n", 70) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // awkward is a table with the columns a and v, and a change to it that must be found.
@@ -84,6 +85,7 @@ func plantAwkwardTables(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 }
 
 func TestRowsOfAwkwardTablesAreNamedAndConfirmedTogether(t *testing.T) {
+	tier.Gate(t, tier.On105, tier.On118)
 	c := cluster.Start(t, 2)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()

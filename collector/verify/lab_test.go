@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,6 +49,7 @@ var planted = []string{
 }
 
 func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -95,6 +97,7 @@ func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
 }
 
 func TestTheSearchEndsAtItsLimitAndNamesEveryServerFoundWrong(t *testing.T) {
+	tier.Gate(t)
 	c := cluster.Start(t, 3)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -126,6 +129,7 @@ func nameOf(r *Result, address string) string {
 }
 
 func TestAComparisonThatWasLeftGoesOnAndStillFindsWhatDiffers(t *testing.T) {
+	tier.Gate(t)
 	c := cluster.Start(t, 2)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -119,14 +120,10 @@ func (w realWorld) forget(node int) {
 func (w realWorld) look(node int) *onhost.State {
 	n := w.Node(node + 1)
 	address, _, _ := strings.Cut(n.Address, ":")
-	for {
-		s, err := onhost.Inspect(w.t.Context(), transport.Transport{Prefix: []string{}}, address, onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile})
-		w.must(err)
-		// A server that another test is starting cannot be identified for a moment.
-		if s.Server.Known() {
-			return s
-		}
-	}
+	facts := onhost.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile}
+	s, err := onhost.Inspect(w.t.Context(), transport.Transport{Prefix: []string{}}, address, facts)
+	w.must(err)
+	return s
 }
 
 // hostStates describes the state files of all hosts, with UUIDs as letters in order of appearance.
@@ -211,6 +208,7 @@ func recordHostStates(t *testing.T, w world) map[string]string {
 }
 
 func TestSimulatedHostsKeepWhatRealOnesDo(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	want := recordHostStates(t, realWorld{servers.Start(t, 3), t})
 	for when, got := range recordHostStates(t, simulatedWorld{newSite(t, Options{Seed: 61}).after(time.Second)}) {

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo/answer"
 	"github.com/galeratop/galeratop/internal/demo/group"
 	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -148,6 +149,7 @@ func TestWhatCannotBeExplainedIsRefusedWithTheReason(t *testing.T) {
 
 // The inspector's queries must return the same columns as on a real server.
 func TestInspectionsLookAsOnARealServer(t *testing.T) {
+	tier.Nightly(t)
 	server := servers.Start(t, 1, servers.WithPerformanceSchema())
 	c := start(t, Options{Flavour: group.MariaDB, Seed: 1})
 	c.Advance(3 * time.Second)

@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/demo/group"
 	"github.com/galeratop/galeratop/internal/demo/protocol"
 	servers "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -192,6 +193,7 @@ func releaseOf(t *testing.T, n *servers.Node) model.Release {
 
 // Every collector statement must return the same columns and variables as on a real server.
 func TestTheSimulatorAnswersLikeARealServer(t *testing.T) {
+	tier.Nightly(t)
 	server := servers.Start(t, 1, servers.WithPerformanceSchema())
 	if err := server.Node(1).Exec(t.Context(), "INSTALL SONAME 'metadata_lock_info'", "INSTALL SONAME 'disks'"); err != nil {
 		t.Fatal(err)

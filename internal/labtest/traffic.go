@@ -152,9 +152,8 @@ func (f *Front) Held() string {
 	return strings.Join(out, " ")
 }
 
-// PatientCluster starts nodes that take no busy machine for a partition.
-func PatientCluster(t *testing.T) *cluster.Cluster {
+// RoomyCluster starts nodes whose gcache outlasts a restart under load.
+func RoomyCluster(t *testing.T, opts ...cluster.Option) *cluster.Cluster {
 	t.Helper()
-	return cluster.Start(t, 3,
-		cluster.WithProvider("evs.suspect_timeout=PT15S;evs.inactive_timeout=PT30S;gcache.size=64M"))
+	return cluster.Start(t, 3, append(opts, cluster.WithProvider("gcache.size=64M"))...)
 }

@@ -4,7 +4,6 @@
 package testkit
 
 import (
-	"os"
 	"testing"
 	"time"
 )
@@ -33,15 +32,4 @@ func Percent(part, whole int) float64 {
 		return 100
 	}
 	return 100 * float64(part) / float64(whole)
-}
-
-// Harm reports harm, or a false figure, that only a measurement shows. That fails a round, which has the machine to
-// itself. In the gate, other tests can starve the servers, so it is only logged.
-func Harm(tb testing.TB, format string, args ...any) {
-	tb.Helper()
-	if os.Getenv("GALERATOP_LAB") == "long" {
-		tb.Errorf(format, args...)
-		return
-	}
-	tb.Logf("in a round, this would fail: "+format, args...)
 }

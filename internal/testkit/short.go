@@ -16,9 +16,21 @@ func SkipIfShort(t *testing.T) {
 	}
 }
 
-// stride is how many cases of a long series one stands for. .ci/run asks for all.
+// Whole reports whether nothing may be left out, as in .ci/run, which has installed all programs.
+func Whole() bool { return os.Getenv("GALERATOP_ALL") != "" }
+
+// Lacks skips a test for want of a program, unless nothing may be left out.
+func Lacks(t *testing.T, why string) {
+	t.Helper()
+	if Whole() {
+		t.Fatal(why)
+	}
+	t.Skip(why)
+}
+
+// stride is how many cases of a long series one stands for.
 func stride() int {
-	if os.Getenv("GALERATOP_ALL") != "" {
+	if Whole() {
 		return 1
 	}
 	return 8

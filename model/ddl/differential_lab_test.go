@@ -15,6 +15,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,6 +23,7 @@ var cases = flag.Int("cases", 500, "how many changes the server must accept; GAL
 
 // It runs on a Galera node of MariaDB, or on the series of MySQL that GALERATOP_LAB_MYSQL names.
 func TestPredictionsAgreeWithTheServer(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnMySQL80)
 	o := startOracle(t)
 	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
 	for n := uint64(0); o.score["accepted"] < *cases; n++ {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
@@ -59,6 +60,7 @@ var curable = []string{
 }
 
 func TestTheFirstAdviceCutsTheRowsReadToATenth(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	conn, advise := fillShop(t, n), typed(t, n)
 	execute(t, conn,
@@ -86,6 +88,7 @@ func TestTheFirstAdviceCutsTheRowsReadToATenth(t *testing.T) {
 }
 
 func TestNothingRunsWhileAStatementIsPlanned(t *testing.T) {
+	tier.Gate(t)
 	n := cluster.Start(t, 1).Node(1)
 	conn, advise := fillShop(t, n), typed(t, n)
 	const body = " RETURNS int DETERMINISTIC NO SQL BEGIN SET GLOBAL wait_timeout = 4711; RETURN 1; END"
@@ -126,6 +129,7 @@ func TestNothingRunsWhileAStatementIsPlanned(t *testing.T) {
 }
 
 func TestASampleOfLongValuesIsBoundedInBytes(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	conn := fillShop(t, n)
 	execute(t, conn, "CREATE TABLE texts (id int PRIMARY KEY, body longtext)",
@@ -139,6 +143,7 @@ func TestASampleOfLongValuesIsBoundedInBytes(t *testing.T) {
 }
 
 func TestMySQLsSecondFormatOfPlansIsNotAskedFor(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.StartMySQL(t, 1)[0]
 	conn := fillShop(t, n)
 	if nodeOf(n).Sample.Server.Release >= 80300 {

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
@@ -80,6 +81,7 @@ func adviseRunning(t *testing.T, conn *sql.Conn, n *model.Node) {
 }
 
 func TestAdviceOnRealServers(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema())
 	conn, ctx := fillShop(t, c.Node(1)), t.Context()
 	var nodes []*model.Node

@@ -8,12 +8,14 @@ import (
 
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
 
 // A short statement is caught at any point of its life, or between two calls.
 func TestAShortStatementGetsTheSameAdviceEachTime(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 1)
 	conn, node := fillShop(t, c.Node(1)), nodeOf(c.Node(1))
 	p := model.Process{DB: "advised"}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/indexadvice"
 )
@@ -61,6 +62,7 @@ func needsNone(a *indexadvice.Advice) bool {
 
 // A write is judged by the rows that it really reads, before and after its cure.
 func TestNoWriteIsCalledCuredWhileItIsNot(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	conn, advise := fillQueues(t, n), typed(t, n)
 	cured := 0
@@ -96,6 +98,7 @@ func TestNoWriteIsCalledCuredWhileItIsNot(t *testing.T) {
 }
 
 func TestThePlanOfASelectIsNotPassedOffAsThatOfAWrite(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	execute(t, fillQueues(t, n), "ALTER TABLE jobs ADD INDEX claim (owner, state, tries, due)")
 	q := indexadvice.Question{Node: nodeOf(n), Process: model.Process{DB: "advised", Query: claim}, Typed: true}
@@ -111,6 +114,7 @@ func TestThePlanOfASelectIsNotPassedOffAsThatOfAWrite(t *testing.T) {
 
 // Another session holds every row, so an EXPLAIN that asks for a lock times out, and gives no plan.
 func TestPlanningLocksNothingAndReplicatesNothing(t *testing.T) {
+	tier.Gate(t)
 	n := cluster.Start(t, 1).Node(1)
 	conn, advise := fillShop(t, n), typed(t, n)
 	const lockedRead = "SELECT id FROM customers WHERE id = 7 LOCK IN SHARE MODE"

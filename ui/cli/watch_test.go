@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/config"
@@ -127,7 +127,7 @@ func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 		if values["synced"] != "3;;;0;3" || values["problems"] != "0;;;0" || values["paused"] == "" || values["recv_queue"] == "" {
 			t.Errorf("%v", values)
 		}
-		if os.Getenv("GALERATOP_LAB") != "" { // the parser of the monitoring plugins themselves
+		if testkit.Whole() { // the parser of the monitoring plugins themselves
 			const count = `print scalar(() = Monitoring::Plugin::Performance->parse_perfstring($ARGV[0]))`
 			out, err := exec.Command("perl", "-MMonitoring::Plugin::Performance", "-e", count, data).CombinedOutput()
 			if err != nil || string(out) != strconv.Itoa(len(values)) {

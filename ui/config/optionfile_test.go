@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 // printed writes lines the way my_print_defaults does.
@@ -48,10 +50,7 @@ var syntaxCases = map[string]string{
 func TestOptionFileSyntaxIsThatOfMyPrintDefaults(t *testing.T) {
 	tool, err := exec.LookPath("my_print_defaults")
 	if err != nil {
-		if os.Getenv("GALERATOP_LAB") != "" {
-			t.Fatal("my_print_defaults is not installed, and GALERATOP_LAB is set")
-		}
-		t.Skip("my_print_defaults is not installed")
+		testkit.Lacks(t, "my_print_defaults is not installed")
 	}
 	for name, text := range syntaxCases {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 func TestACopiedStatementIsTheSameAndHoldsNoCommandOfTheClient(t *testing.T) {
@@ -39,10 +40,7 @@ func TestACopiedStatementLeadsTheClientToNoOtherServer(t *testing.T) {
 func TestARealClientRunsNothingOutOfACopiedStatement(t *testing.T) {
 	client, err := exec.LookPath("mariadb")
 	if err != nil {
-		if os.Getenv("GALERATOP_LAB") != "" {
-			t.Fatal("the mariadb client is not installed, and GALERATOP_LAB is set")
-		}
-		t.Skip("the mariadb client is not installed")
+		testkit.Lacks(t, "the mariadb client is not installed")
 	}
 	sim, err := demo.Start(t.Context(), demo.Options{})
 	if err != nil {

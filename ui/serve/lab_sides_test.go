@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -55,6 +56,7 @@ func splitBrain(t *testing.T, c *cluster.Cluster, i *instance, kept, lost []*clu
 }
 
 func TestOnRealNodesTheHeavySideIsKeptAfterTheOthersHaveRejoined(t *testing.T) {
+	tier.Gate(t)
 	c := startCluster(t, cluster.WithPartitions())
 	heavy, light := c.Nodes()[:1], c.Nodes()[1:]
 	write := func(n *cluster.Node, rows int) {
@@ -90,6 +92,7 @@ func TestOnRealNodesTheHeavySideIsKeptAfterTheOthersHaveRejoined(t *testing.T) {
 }
 
 func TestOnRealNodesARestartForgetsNoSplitBrain(t *testing.T) {
+	tier.Gate(t)
 	c := startCluster(t, cluster.WithPartitions())
 	serve := startInstance(t, c)
 	splitBrain(t, c, serve, c.Nodes()[1:], c.Nodes()[:1])
@@ -101,6 +104,7 @@ func TestOnRealNodesARestartForgetsNoSplitBrain(t *testing.T) {
 }
 
 func TestOnRealNodesANodeKeepsItsNameAtANewAddress(t *testing.T) {
+	tier.Nightly(t)
 	c := startCluster(t)
 	serve, moved := startInstance(t, c), c.Node(3)
 	testkit.AwaitValue(t, "the nodes", all, serve.passing)
@@ -115,6 +119,7 @@ func TestOnRealNodesANodeKeepsItsNameAtANewAddress(t *testing.T) {
 }
 
 func TestBehindHAProxyThePoolOfLastResortIsNotBlamed(t *testing.T) {
+	tier.Nightly(t)
 	c := startCluster(t)
 	serve := startInstance(t, c)
 	lastResort := []string{"backend unchecked", "balance first", "option mysql-check user haproxy"}

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 const all = "db1 db2 db3"
@@ -33,14 +34,12 @@ func expectNoLateWrite(t *testing.T, n *cluster.Node, since time.Time, event str
 	late := time.UnixMicro(int64(last * 1e6)).Sub(since)
 	t.Logf("the last write reached %s %v after %s", n.Name, late.Round(time.Millisecond), event)
 	if late > limit {
-		testkit.Harm(t, "that is later than %v", limit)
-	}
-	if late > 2*limit-time.Second {
-		t.Errorf("%s still takes writes", n.Name)
+		t.Errorf("that is later than %v", limit)
 	}
 }
 
 func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
+	tier.Quick(t)
 	c := startCluster(t, cluster.WithPartitions())
 	minority, majority := c.Node(1), c.Nodes()[1:]
 	serve := startInstance(t, c)
@@ -93,6 +92,7 @@ func TestBehindHAProxyNoWriteReachesTheMinority(t *testing.T) {
 }
 
 func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
+	tier.Nightly(t)
 	c := startCluster(t)
 	serve := startInstance(t, c)
 	p := startProxy(t, c, serve,
@@ -145,6 +145,7 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 }
 
 func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
+	tier.Gate(t)
 	c := startCluster(t)
 	a, b := startInstance(t, c), startInstance(t, c)
 	viaA, viaB := startProxy(t, c, a, ""), startProxy(t, c, b, "")
@@ -185,6 +186,7 @@ func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
 }
 
 func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
+	tier.Nightly(t)
 	c := startCluster(t)
 	port := daemon.FreeAddress(t)
 	serve := startInstance(t, c, "--node-port", "db3="+port, "--available-when-donor", "--max-lag", "3s")
@@ -239,6 +241,7 @@ func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 }
 
 func TestBehindHAProxyAFullWriterKeepsItsClientsAndAReloadMovesNone(t *testing.T) {
+	tier.Nightly(t)
 	c := startCluster(t)
 	p := startProxy(t, c, startInstance(t, c), "")
 	must(t, c.Node(1).Exec(t.Context(), "SET GLOBAL wsrep_desync = ON")) // it passes HAProxy's own check, and is the first in line

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -113,21 +113,7 @@ func factsOf(n *cluster.Node) host.Facts {
 	return host.Facts{Flavour: model.FlavourMariaDB, DefaultsFile: n.DefaultsFile}
 }
 
-// hideOtherServers gives labHost a ps that lists no server but those of the cluster. While another test's server is
-// installed or receives an SST, nothing shows which data it uses, and a bootstrap or a recovery is rightly refused.
-func hideOtherServers(t *testing.T, c *cluster.Cluster) {
-	t.Helper()
-	ps, err := exec.LookPath("ps")
-	hosttest.Must(t, err)
-	script := "#!/bin/sh\n" + ps + ` "$@" | awk '$3 !~ /^(mariadbd|mysqld)/ || index($0, "` + c.Dir + `/")'`
-	hosttest.Must(t, os.Mkdir(c.Dir+"/path", 0o700))
-	hosttest.Must(t, os.WriteFile(c.Dir+"/path/ps", []byte(script), 0o700)) //nolint:gosec // a program
-}
-
-// labHost is this machine, as if the cluster had it to itself.
-func labHost(c *cluster.Cluster) transport.Transport {
-	return transport.Transport{Prefix: []string{"env", "PATH=" + c.Dir + "/path:" + os.Getenv("PATH")}}
-}
+var thisMachine = transport.Transport{Prefix: []string{}}
 
 func inspectNode(t *testing.T, way transport.Transport, n *cluster.Node) *host.State {
 	t.Helper()
@@ -139,9 +125,9 @@ func inspectNode(t *testing.T, way transport.Transport, n *cluster.Node) *host.S
 }
 
 func TestHostsOfARealCluster(t *testing.T) {
-	c := cluster.Start(t, 3)
+	tier.Gate(t)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	service := serveLab(t, c)
-	hideOtherServers(t, c)
 	for _, part := range []struct {
 		name string
 		run  func(*testing.T, *cluster.Cluster, *Service)
@@ -160,7 +146,7 @@ func TestHostsOfARealCluster(t *testing.T) {
 }
 
 func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
-	n, local := c.Node(1), labHost(c)
+	n, local := c.Node(1), thisMachine
 	s := inspectNode(t, local, n)
 	if !s.Server.Value.Running || s.Server.Value.PID != strconv.Itoa(n.PID()) {
 		t.Errorf("%+v, want process %d", s.Server, n.PID())
@@ -193,7 +179,7 @@ func hostRunning(t *testing.T, c *cluster.Cluster, service *Service) {
 }
 
 func hostStopped(t *testing.T, c *cluster.Cluster, service *Service) {
-	n, local := c.Node(3), labHost(c)
+	n, local := c.Node(3), thisMachine
 	var said []string
 	done, err := service.Do(t.Context(), local, ip(n), Stop, factsOf(n), func(l string) { said = append(said, l) })
 	if err != nil || len(done) != 1 || !slices.Equal(said, []string{"stop db3"}) {
@@ -215,7 +201,7 @@ func hostStopped(t *testing.T, c *cluster.Cluster, service *Service) {
 }
 
 func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
-	n, local := c.Node(2), labHost(c)
+	n, local := c.Node(2), thisMachine
 	if err := c.Node(1).Exec(t.Context(), "CREATE DATABASE crashed", "CREATE TABLE crashed.t (i INT PRIMARY KEY)", "INSERT INTO crashed.t VALUES (1)"); err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +242,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 }
 
 func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
-	n, local := c.Node(3), labHost(c)
+	n, local := c.Node(3), thisMachine
 	if err := n.Reinstall(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -275,7 +261,7 @@ func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
 }
 
 func hostArbitrator(t *testing.T, c *cluster.Cluster, _ *Service) {
-	local := labHost(c)
+	local := thisMachine
 	g, err := c.Garbd(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -298,7 +284,7 @@ func hostArbitrator(t *testing.T, c *cluster.Cluster, _ *Service) {
 }
 
 func hostBootstrap(t *testing.T, c *cluster.Cluster, service *Service) {
-	local := labHost(c)
+	local := thisMachine
 	for _, n := range []*cluster.Node{c.Node(2), c.Node(1)} {
 		if _, err := service.Do(t.Context(), local, ip(n), Stop, factsOf(n), nil); err != nil {
 			t.Fatal(err)

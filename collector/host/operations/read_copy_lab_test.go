@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // liveServer is a real one on a disk. Its scripts run beside the data directory, which is $top.
@@ -59,9 +61,8 @@ func (s *liveServer) fill(options, table, signal string) {
 }
 
 func TestThePrintedCommandsGetRowsOutOfARealCopy(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") == "" || os.Geteuid() != 0 {
-		t.Skip("this needs GALERATOP_LAB and root")
-	}
+	tier.Gate(t)
+	tier.RequireRoot(t)
 	const encrypts = "plugin-load-add=file_key_management file-key-management-filename=$top/live/keys " +
 		"file-key-management-filekey=open-sesame innodb-encrypt-log=ON"
 	for name, c := range map[string]struct{ options, table, signal string }{

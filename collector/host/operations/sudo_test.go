@@ -42,10 +42,7 @@ func allowed(t *testing.T, commands []string) map[string]bool {
 	t.Helper()
 	_, missing := exec.LookPath("sudo")
 	if os.Getuid() != 0 || missing != nil || exec.CommandContext(t.Context(), "unshare", "--mount", "true").Run() != nil {
-		if os.Getenv("GALERATOP_LAB") != "" {
-			t.Fatal("this needs sudo, and root in a host of its own")
-		}
-		t.Skip("this needs sudo, and root in a host of its own")
+		testkit.Lacks(t, "this needs sudo, and root in a host of its own")
 	}
 	dir := t.TempDir()
 	for name, text := range map[string]string{"sudoers": sudoersText(t), "commands": strings.Join(commands, "\n") + "\n"} {

@@ -2,6 +2,7 @@ package resources_test
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"math"
 	"os"
@@ -19,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/transport"
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -53,7 +55,7 @@ func confine(t *testing.T, pid int, controller string, oldLimit, limit [2]string
 	if old {
 		parent, limit = home, oldLimit
 	}
-	parent = filepath.Join(parent, "galeratop-test-"+strconv.Itoa(os.Getpid()))
+	parent = filepath.Join(parent, "galeratop-test-"+rand.Text())
 	inner := filepath.Join(parent, "server")
 	t.Cleanup(func() {
 		text, _ := os.ReadFile(filepath.Join(inner, "cgroup.procs"))
@@ -114,6 +116,7 @@ func residentLike(t *testing.T, n *cluster.Node, size model.Num) bool {
 }
 
 func TestTwoServersOnAHostOneOfThemConfined(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 2)
 	free, confined := c.Node(1), c.Node(2)
 	must(t, free.Exec(t.Context(), "CREATE USER watcher IDENTIFIED BY 'watcher'"))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestASessionNeedsNoSudoAndGetsInput(t *testing.T) {
@@ -130,5 +131,6 @@ func TestASessionSaysWhyItFails(t *testing.T) {
 }
 
 func TestASessionThroughARealSSHServer(t *testing.T) {
+	tier.Nightly(t)
 	sessionAnswersAndEnds(t, loginTo(hosttest.StartSSHD(t), "sudo", "-n"), "127.0.0.1")
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/hosttest"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func loginTo(s *hosttest.SSHD, more ...string) Transport {
@@ -21,6 +22,7 @@ func loginTo(s *hosttest.SSHD, more ...string) Transport {
 }
 
 func TestARealSSHServer(t *testing.T) {
+	tier.Nightly(t)
 	s := hosttest.StartSSHD(t)
 	for _, part := range []struct {
 		name string

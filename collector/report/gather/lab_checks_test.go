@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/collector/report/servers"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // harm lists statements to run on the first node, with the checks they must trigger.
@@ -37,6 +38,7 @@ var harm = []struct {
 }
 
 func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema(), cluster.WithOption("ssl", "OFF"), cluster.WithOption("event_scheduler", "ON"),
 		cluster.WithNodeOption("db1", "innodb_buffer_pool_size", "8M"))
@@ -98,6 +100,7 @@ func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
 var limits = []string{"certificate-ends", "connections-peak", "files-peak", "memory-short"}
 
 func TestWhatIsWrongWithRealServersThatEncryptEverythingIsOnlyTheirLimits(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithTLS(), cluster.WithPartitions(), cluster.WithOption("open_files_limit", "1000"),
 		cluster.WithOption("table_open_cache", "100"), cluster.WithOption("table_open_cache_instances", "1"))

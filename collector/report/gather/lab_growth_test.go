@@ -8,10 +8,12 @@ import (
 	"github.com/galeratop/galeratop/collector/db"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // A statement for each schema that goes through all of them costs the square of their number. The server's plan tells.
 func TestNoStatementForOneSchemaReadsThemAll(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithPerformanceSchema())
 	n := c.Node(1)

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/report"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,6 +50,7 @@ var faulty = []string{
 }
 
 func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	t.Parallel()
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema())
 	ctx, enough := context.WithTimeout(t.Context(), 3*time.Minute)

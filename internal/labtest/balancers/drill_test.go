@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // The drill puts real nodes behind a real balancer, with clients as witnesses. Each round draws a layout of the balancer, a
@@ -33,14 +34,19 @@ const (
 	stillSo  = 30 * time.Second
 )
 
-func TestTheDrillOnHAProxy(t *testing.T) { drill(t, haproxyLayouts) }
+func TestTheDrillOnHAProxy(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
+	drill(t, haproxyLayouts)
+}
 
 func TestTheDrillOnProxySQL(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.WithProxySQL)
 	daemon.Program(t, proxysql.Variable)
 	drill(t, proxySQLLayouts)
 }
 
 func TestTheDrillOnMaxScale(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.WithMaxScale)
 	daemon.Program(t, maxscale.Variable)
 	drill(t, maxScaleLayouts)
 }
@@ -50,7 +56,7 @@ func drill(t *testing.T, layouts []drillLayout) {
 	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithLifetime(time.Hour),
 		cluster.WithProvider("evs.suspect_timeout=PT10S;evs.inactive_timeout=PT20S;evs.install_timeout=PT15S"))
 	labtest.Exec(t, c.Node(1), append([]string{"CREATE USER haproxy@'%'"}, witness.Schema...)...)
-	for _, seed := range program.Seeds(t, 1) {
+	for _, seed := range program.SeedsOr(t, 1, 12) {
 		r := &round{cluster: c, random: rand.New(rand.NewPCG(seed, 43)), outage: allowedOutage} //nolint:gosec // it is to be repeated
 		layout, state, deed := r.draw(layouts)
 		t.Run(fmt.Sprint(seed, " ", layout.name, ", ", state.name, ", ", deed.name), func(t *testing.T) {
@@ -195,12 +201,8 @@ func (r *round) checkOutages() {
 		}
 		outage, began := c.Outage(since)
 		longest = max(longest, outage)
-		if outage <= r.outage {
-			continue
-		}
-		testkit.Harm(r, "OUTAGE: the %s was not served for %v from %s", c, outage, began.Format(time.TimeOnly))
-		if time.Since(began.Add(outage)) < time.Second {
-			r.Errorf("OUTAGE: the %s is still not served", c)
+		if outage > r.outage {
+			r.Errorf("OUTAGE: the %s was not served for %v from %s", c, outage, began.Format(time.TimeOnly))
 		}
 	}
 	r.note("longest outage %v of %v", longest.Round(100*time.Millisecond), r.outage)

@@ -5,11 +5,12 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestPXCLosesNoWriteInARollingRestart(t *testing.T) {
-	const patient = "evs.suspect_timeout=PT15S;evs.inactive_timeout=PT30S;gcache.size=64M"
-	c := cluster.StartPXC(t, cluster.WithProvider(patient))
+	tier.OnRequest(t, tier.Heavy, tier.OnPXC)
+	c := cluster.StartPXC(t, cluster.WithProvider("gcache.size=64M"))
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	before := map[string]int{}

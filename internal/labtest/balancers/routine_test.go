@@ -21,6 +21,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // routine is a shop on an ordinary day, with serve behind HAProxy. Both check --watch and Prometheus page.
@@ -54,6 +55,7 @@ var chores = []chore{
 }
 
 func TestAShopsRoutinePagesOnlyForItsIncidents(t *testing.T) {
+	tier.OnRequest(t)
 	for _, seed := range program.Seeds(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playRoutine(t, rand.New(rand.NewPCG(seed, 3))) })
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/judge"
 )
@@ -43,6 +44,7 @@ type frontLab struct {
 // Each stage begins with a healthy cluster, and is judged by a check that has seen nothing before. Those that break the
 // group come last.
 func TestBehindHAProxyAColdCheckNamesWhereClientsGoWrong(t *testing.T) {
+	tier.Nightly(t)
 	lab := startFrontLab(t)
 	for _, stage := range []struct {
 		name string

@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/labtest"
-	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 	"github.com/galeratop/galeratop/ui/serve"
@@ -55,7 +55,8 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *labtest.Front {
 }
 
 func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Nightly(t, tier.Alone)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), "CREATE USER haproxy@'%'")
 	labtest.PrepareSysbench(t, c)
 	f := startServedFront(t, c)
@@ -84,7 +85,7 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 		failed += count
 	}
 	if failed > perChange*changes {
-		testkit.Harm(t, "%d transactions have failed, more than the changes of the writer explain", failed)
+		t.Errorf("%d transactions have failed, more than the changes of the writer explain", failed)
 	}
 	if results["1047"] > 0 {
 		t.Error("clients were sent to a node that was not ready")

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 )
@@ -69,7 +70,8 @@ func actOnLab(t *testing.T, c *cluster.Cluster, f *labtest.Front, id string) act
 }
 
 func TestBehindHAProxyADrainIsVerified(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Nightly(t)
+	c := labtest.RoomyCluster(t)
 	t.Run("clients that stay are cut, on the backup too", func(t *testing.T) {
 		f := labtest.StartFront(t, c, nil)
 		before := clientThrough(t, f.Binds[0])
@@ -98,7 +100,8 @@ func TestBehindHAProxyADrainIsVerified(t *testing.T) {
 }
 
 func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
-	c := cluster.Start(t, 3, cluster.WithPartitions())
+	tier.Gate(t)
+	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithTimeouts(cluster.Short))
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
 	f := labtest.StartFront(t, c, nil)
 	labtest.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY)")

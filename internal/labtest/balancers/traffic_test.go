@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
@@ -52,7 +53,8 @@ func rollLab(t *testing.T, c *cluster.Cluster, more string) {
 }
 
 func TestBehindHAProxyARollingRestartFailsNoTransaction(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Gate(t, tier.Heavy)
+	c := labtest.RoomyCluster(t)
 	labtest.PrepareSysbench(t, c)
 	roll := func(t *testing.T, f *labtest.Front, more string) {
 		t.Helper()

@@ -23,12 +23,14 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
 func TestGettingIntoARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 3, cluster.WithTLS())
 	t.Run("an account for the socket", func(t *testing.T) { localAccount(t, c) })
 	hosts := listByName(t, c)

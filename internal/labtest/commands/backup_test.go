@@ -14,11 +14,13 @@ import (
 	"github.com/galeratop/galeratop/collector/doctor"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/backup"
 )
 
 func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema(), cluster.WithOption("log_bin", "binlog"),
 		cluster.WithOption("log_slave_updates", "ON"))
 	one, two, dir := c.Node(1), c.Node(2), t.TempDir()

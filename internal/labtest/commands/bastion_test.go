@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/diagnosis"
 	"github.com/galeratop/galeratop/ui/cli"
@@ -72,6 +73,7 @@ func (b *bastion) signal(s syscall.Signal) {
 }
 
 func TestAllNodesAreReachedThroughABastion(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 3)
 	b := newBastion(t)
 	check := func() program.Outcome {

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 )
@@ -24,7 +25,7 @@ import (
 // clientsLab is a cluster with a table, and an account that has only PROCESS.
 func clientsLab(t *testing.T, nodes int, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
-	c := cluster.Start(t, nodes, options...)
+	c := cluster.Start(t, nodes, append(options, cluster.WithTimeouts(cluster.Short))...)
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY, v INT)",
 		"INSERT INTO shop.t VALUES (1, 0)",
 		"CREATE USER least IDENTIFIED BY '...'", "GRANT PROCESS ON *.* TO least")
@@ -66,6 +67,7 @@ func checkFor(t *testing.T, c *cluster.Cluster, rule string) (int, *model.Findin
 }
 
 func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
+	tier.Nightly(t)
 	c := clientsLab(t, 2)
 	one, two := c.Node(1), c.Node(2)
 	keepRunning(t, one, 200*time.Millisecond, "UPDATE shop.t SET v = v + 1")
@@ -103,6 +105,7 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 }
 
 func TestTheRealBackupToolNeverEndsTheOK(t *testing.T) {
+	tier.Nightly(t)
 	c := clientsLab(t, 2)
 	two := c.Node(2)
 	keepRunning(t, c.Node(1), 200*time.Millisecond, "UPDATE shop.t SET v = v + 1")
@@ -129,6 +132,7 @@ func TestTheRealBackupToolNeverEndsTheOK(t *testing.T) {
 }
 
 func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {
+	tier.Nightly(t)
 	c := clientsLab(t, 2)
 	keepRunning(t, c.Node(1), 100*time.Millisecond, "UPDATE shop.t SET v = v + 1")
 	if _, f := checkFor(t, c, "stale-reads"); f != nil {
@@ -146,6 +150,7 @@ func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {
 }
 
 func TestSnapshotIsolationIsNamedOnARealServer(t *testing.T) {
+	tier.Nightly(t)
 	c := clientsLab(t, 1, cluster.WithOption("innodb_snapshot_isolation", "ON"))
 	for range 4 {
 		keepRunning(t, c.Node(1), 0, "BEGIN", "SELECT v FROM shop.t", "DO SLEEP(0.02)", "UPDATE shop.t SET v = v + 1", "COMMIT")
@@ -158,6 +163,7 @@ func TestSnapshotIsolationIsNamedOnARealServer(t *testing.T) {
 }
 
 func TestCheckAllSeesARealSourceHangAndAKnownClusterDown(t *testing.T) {
+	tier.Nightly(t)
 	c := clientsLab(t, 2, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
 	source, err := c.Plain(t.Context())
 	must(t, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
@@ -54,6 +55,7 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 }
 
 func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"))
 	one, two, all := c.Node(1), c.Node(2), c.Addresses()
 	labtest.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)",
@@ -144,6 +146,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 }
 
 func TestDoctorsStatementsCloseTheGapsOfMySQL(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80, tier.OnMySQL84)
 	servers := cluster.StartMySQL(t, 1)
 	addresses := []string{servers[0].Address}
 	labtest.CloseAllGaps(t, servers, addresses)

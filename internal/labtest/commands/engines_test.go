@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -57,6 +58,7 @@ func countedBy(t *testing.T, c *cluster.Cluster, user, schema string, code int) 
 }
 
 func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	c := cluster.Start(t, 3)
 	one := c.Node(1)
 	labtest.Exec(t, one, "CREATE DATABASE apart", "CREATE DATABASE replayed", "GRANT SELECT ON *.* TO mon@'%'",

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 )
@@ -92,7 +92,7 @@ func (l *chainLab) expect(t *testing.T, code int, ok chainState) {
 	l.await(t, ok)
 	l.turn++
 	for i, user := range []string{"mon", "lab"} {
-		if i == l.turn%2 || os.Getenv("GALERATOP_LAB") == "long" {
+		if i == l.turn%2 || tier.InRounds() {
 			l.checkCold(t, user, code, ok)
 		}
 	}
@@ -142,6 +142,7 @@ func chainDelayed(s *model.Snapshot, l *model.Source) bool {
 }
 
 func TestTheLastReplicaOfAChainIsAsOldAsItsData(t *testing.T) {
+	tier.Nightly(t)
 	l := startChain(t)
 	l.await(t, chainCurrent)
 	t.Run("the middle receives nothing", func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // replicaPair is a source and its replica, for running check after replication has already failed.
@@ -22,6 +23,7 @@ type replicaPair struct {
 }
 
 func TestWhoComesLateIsToldWhyAReplicaStopped(t *testing.T) {
+	tier.Nightly(t)
 	t.Run("10.11", func(t *testing.T) { mariadbPair(t).runFailures() })
 	t.Run("11.8", func(t *testing.T) {
 		mariadbPair(t, cluster.WithRelease(cluster.FindRelease(t, "trixie"))).runFailures()
@@ -29,6 +31,7 @@ func TestWhoComesLateIsToldWhyAReplicaStopped(t *testing.T) {
 }
 
 func TestWhoComesLateToMySQLServersIsToldWhyAReplicaStopped(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80)
 	servers := cluster.StartMySQL(t, 2)
 	must(t, servers[1].FollowMySQL(t.Context(), servers[0]))
 	(&replicaPair{t, servers[0], servers[1], "CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD="}).runFailures()

@@ -14,11 +14,13 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
 // These commands do not need Galera.
 func TestCommandsOnAMySQLServer(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80)
 	n := cluster.StartMySQL(t, 1)[0]
 	must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.bare (a INT)", "INSERT INTO shop.bare VALUES (1)"))
 
@@ -73,9 +75,10 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 }
 
 func TestAClusterBelowAMySQLSource(t *testing.T) {
+	tier.Nightly(t, tier.OnMySQL57, tier.OnMySQL80)
 	source := cluster.StartMySQL(t, 1, cluster.WithOption("loose-mysql_native_password", "ON"))[0]
 	if source.MySQLSeries() == "" {
-		t.Skip("MySQL 9 lacks mysql_native_password, with which MariaDB logs in")
+		t.Skip(tier.Moot + "MySQL 9 lacks mysql_native_password, with which MariaDB logs in")
 	}
 	b := &replicaPair{T: t, source: source, replica: cluster.Start(t, 2).Node(1)}
 	write := func(statements ...string) {

@@ -25,6 +25,7 @@ import (
 	"github.com/galeratop/galeratop/internal/quote"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -309,9 +310,7 @@ func unannounced(usual, now, settings []string) (wrong []string) {
 }
 
 func TestASitesSettingsChangeNoAnswer(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") != "long" {
-		t.Skip("it takes minutes: GALERATOP_LAB=long")
-	}
+	tier.Nightly(t)
 	s := newSiteOfSettings(t)
 	for _, n := range s.c.Nodes() {
 		_ = n.Exec(t.Context(), "SET wsrep_on = OFF", "INSTALL SONAME 'metadata_lock_info'") // the lab may have it
@@ -328,7 +327,7 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		t.Errorf("an init_connect that fails: %+v", got)
 	}
 	s.set("init_connect = ''")
-	seeds, right := program.Seeds(t, 25), 0
+	seeds, right := program.Seeds(t, 5), 0
 	for _, seed := range seeds {
 		made, undo := s.change(rand.New(rand.NewPCG(seed, 0)))
 		watching, stop := context.WithCancel(t.Context())

@@ -10,11 +10,13 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // The demo has no accounts, option files or rows, so these outputs are made on real servers. The scenario of an example
 // is the account. With the step gcomm, db3 is stopped, and its option file would bootstrap.
 func TestReferenceOfOutputsOnRealServers(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 3)
 	db1, db3 := c.Nodes()[0], c.Nodes()[2]
 	must(t, db1.Exec(t.Context(), "CREATE DATABASE shop", "USE shop",

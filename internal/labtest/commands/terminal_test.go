@@ -9,10 +9,12 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestOnARealCluster(t *testing.T) {
-	c := cluster.Start(t, 3)
+	tier.Nightly(t)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	seed := c.Addresses()[0]
 	t.Run("one seed shows all nodes", func(t *testing.T) {
 		x := program.InTerminal(t, "-u", "mon", "-pmon", seed)
@@ -77,6 +79,7 @@ func TestOnARealCluster(t *testing.T) {
 }
 
 func TestAServerWithoutGaleraHasAConsoleAndNoRecovery(t *testing.T) {
+	tier.Nightly(t)
 	n, err := cluster.Start(t, 1).Plain(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -98,6 +101,7 @@ func TestAServerWithoutGaleraHasAConsoleAndNoRecovery(t *testing.T) {
 }
 
 func TestTLSMeansWhatItMeansToTheMysqlClient(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 1, cluster.WithTLS())
 	seed := c.Addresses()[0]
 	for _, mode := range []struct {

@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli/top"
 )
 
@@ -166,7 +167,7 @@ func play(t *testing.T, n *cluster.Node, seed uint64) bool {
 func checkFigures(t *testing.T, s *top.Statement, calls, seconds float64, span time.Duration) {
 	check := func(what string, shown, truth float64) {
 		if shown > 1.1*truth || (shown < 0.9*truth && !s.AtLeast) {
-			testkit.Harm(t, "want %.2f %s within a tenth, got %.2f", truth, what, shown)
+			t.Errorf("want %.2f %s within a tenth, got %.2f", truth, what, shown)
 		}
 	}
 	if s.Calls.Known {
@@ -180,6 +181,7 @@ func checkFigures(t *testing.T, s *top.Statement, calls, seconds float64, span t
 }
 
 func TestTopAgreesWithTheSlowLog(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	var missed atomic.Int64
 	seeds := program.Seeds(t, 4)
 	t.Cleanup(func() {
@@ -201,6 +203,7 @@ func TestTopAgreesWithTheSlowLog(t *testing.T) {
 }
 
 func TestTopReadsRotatedLogsOnTheHost(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	const on, off = "SET GLOBAL slow_query_log_file = 's.log', slow_query_log = ON", "SET GLOBAL slow_query_log = OFF"
 	program.Must(t, n.Exec(t.Context(), on, "SET slow_query_log = ON, long_query_time = 0.1", "DO SLEEP(0.2)", off))
@@ -222,6 +225,7 @@ func TestTopReadsRotatedLogsOnTheHost(t *testing.T) {
 }
 
 func TestTopReadsTheTableAndKnowsItsRateLimit(t *testing.T) {
+	tier.Nightly(t)
 	n := cluster.Start(t, 1).Node(1)
 	program.Must(t, n.Exec(t.Context(), "GRANT SELECT ON mysql.slow_log TO mon"))
 	program.Must(t, n.Exec(t.Context(), "SET GLOBAL log_output = 'TABLE', slow_query_log = ON",

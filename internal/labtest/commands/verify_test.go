@@ -9,13 +9,15 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual lets a side that wrote on its own rejoin by IST: then every node
 // says Synced, and only the rows tell.
 func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	one, three := c.Node(1), c.Node(3)
 	environment := []string{"HOME=" + t.TempDir(), "XDG_STATE_HOME=" + t.TempDir(), "MYSQL_PWD=lab"}
 	run := func(command string, flags ...string) *program.Terminal {

@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func logging(tb testing.TB, nodes int, gcache string) *cluster.Cluster {
@@ -67,6 +68,7 @@ func agrees(v writeset.Value, theirs string) bool {
 }
 
 func TestRowsAgreeWithMariaDBBinlog(t *testing.T) {
+	tier.Gate(t)
 	n, random := logging(t, 1, "16M").Node(1), rand.New(rand.NewPCG(1, 0))
 	for range 30 {
 		program.Must(t, n.Exec(t.Context(), "INSERT INTO s.kinds SET "+witness.AnyValues(random),
@@ -104,6 +106,7 @@ func readAll(t *testing.T, source *sides.Source) []*writeset.Transaction {
 }
 
 func TestOnlyCommittedWritesAreCountedAndBinaryLogsFillTheRest(t *testing.T) {
+	tier.Gate(t)
 	c := logging(t, 2, "256K")
 	program.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO s.orders (id, n) VALUES (1, 0)"))
 	var clients sync.WaitGroup

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"os/exec"
 	"slices"
 	"strconv"
@@ -20,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -107,9 +107,7 @@ const (
 )
 
 func TestAColdCheckNamesTheBottleneck(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") != "long" {
-		t.Skip("it takes five minutes and both processors: GALERATOP_LAB=long")
-	}
+	tier.Nightly(t, tier.Alone)
 	if err := cluster.MissingForMachines(); err != nil {
 		t.Skip(err)
 	}
@@ -223,8 +221,7 @@ func newBottleneckLab(t *testing.T) *bottleneckLab {
 	c := cluster.Start(t, 3, cluster.WithOption("innodb_buffer_pool_size", strconv.Itoa(labPool)),
 		cluster.WithOption("innodb_log_file_size", strconv.Itoa(labRedo)), cluster.WithOption("innodb_flush_log_at_trx_commit", "1"),
 		cluster.WithOption("wsrep_slave_threads", strconv.Itoa(labAppliers)), cluster.WithOption("innodb_buffer_pool_load_at_startup", "OFF"),
-		cluster.WithOption("innodb_log_buffer_size", "2M"),
-		cluster.WithProvider("evs.suspect_timeout=PT20S;evs.inactive_timeout=PT40S")) // a lossy link must not break the group
+		cluster.WithOption("innodb_log_buffer_size", "2M"))
 	l := &bottleneckLab{T: t, c: c, db3: c.Node(3)}
 	for _, n := range c.Nodes() {
 		must(t, n.Stop(t.Context()))

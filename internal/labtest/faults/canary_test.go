@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // No output may have the password, and none under --privacy the value.
@@ -45,6 +46,7 @@ func plantCanaries(t *testing.T) *cluster.Cluster {
 }
 
 func TestCanariesReachNoScreenOutputOrFile(t *testing.T) {
+	tier.Quick(t)
 	config := labtest.Config(t, plantCanaries(t), "host_command = []\n")
 	for flag, canaries := range map[string][]string{"--privacy=false": {password}, "--privacy": {password, value}} {
 		home, all := t.TempDir(), ""

@@ -8,10 +8,12 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestClaimsAgreeWithTheServers(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 2, cluster.WithOption("loose_sql_error_log_filename", "own.log"))
 	first := c.Node(1)
 	labtest.Exec(t, first, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, v INT)",

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -67,6 +68,7 @@ func repeat(t *testing.T, n *cluster.Node, pause time.Duration, statements ...st
 }
 
 func TestASymptomIsFollowedUp(t *testing.T) {
+	tier.Nightly(t)
 	scratch, err := os.MkdirTemp("", "tmpdir") //nolint:usetesting // the server's user cannot enter t.TempDir
 	program.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(scratch) })

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -80,6 +81,7 @@ func drawSettings(t *testing.T, seed uint64) (options []cluster.Option) {
 }
 
 func TestAHealthyClusterRaisesNoAlarm(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	for _, seed := range program.Seeds(t, 1) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			c := cluster.Start(t, 3, drawSettings(t, seed)...)

@@ -16,9 +16,11 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestAStallIsEndedByKeys(t *testing.T) {
+	tier.OnRequest(t)
 	for _, seed := range program.Seeds(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playStandstill(t, drawStandstill(seed), time.Minute) })
 	}
@@ -26,6 +28,7 @@ func TestAStallIsEndedByKeys(t *testing.T) {
 
 // The server names the holder in the first of these rounds, and in the second only its account tells it from the pool.
 func TestOnlyTheHolderOfAKnownStallIsKilled(t *testing.T) {
+	tier.Gate(t)
 	tableLock := holding{name: "idle LOCK TABLES", takes: []string{"LOCK TABLES stock WRITE"}}
 	for _, s := range []standstill{
 		{holder: tableLock, middle: orderedSwap, account: poolAccount, server: hasInstruments},
@@ -49,7 +52,7 @@ func playStandstill(t *testing.T, s standstill, within time.Duration) (back bool
 	took, back := p.endStall(within, shop.writes)
 	ended := shop.endedInnocents()
 	if back && len(p.did) == 0 && len(ended) == 0 {
-		t.Skipf("the stall has ended by itself after %.0f s", took.Seconds())
+		t.Skipf(tier.Moot+"the stall has ended by itself after %.0f s", took.Seconds())
 	}
 	t.Logf("the steps were %q; writes are back: %t, after %.0f s", p.did, back, took.Seconds())
 	seconds := took.Seconds()
@@ -143,13 +146,13 @@ func (s *stalledShop) stall(draw standstill) {
 	pool("DO 1")
 	for end := time.Now().Add(10 * time.Second); s.writes(2 * time.Second); {
 		if time.Now().After(end) {
-			s.t.Skip("the writers do not stand")
+			s.t.Skip(tier.Moot + "the writers do not stand")
 		}
 	}
 	select {
 	case err := <-middleEnded:
 		if draw.middleNode == draw.node || err != nil { // another node does not wait for the holder's
-			s.t.Skipf("%s does not wait for the holder; its error: %v", draw.middle.name, err)
+			s.t.Skipf(tier.Moot+"%s does not wait for the holder; its error: %v", draw.middle.name, err)
 		}
 	default:
 	}

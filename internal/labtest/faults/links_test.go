@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -18,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,10 +35,8 @@ var thisHost = inventory.Hosts{Transport: transport.Transport{Prefix: []string{}
 const regrouped = 14 * time.Second
 
 func startCutLab(t *testing.T, size int, options ...cluster.Option) *cutLab {
-	if os.Getenv("GALERATOP_LAB") != "" && os.Geteuid() != 0 {
-		t.Skip("the firewall requires root")
-	}
-	return &cutLab{T: t, c: cluster.Start(t, size, options...), cuts: map[[2]string]bool{}}
+	tier.RequireRoot(t)
+	return &cutLab{T: t, c: cluster.Start(t, size, append(options, cluster.WithTimeouts(cluster.Short))...), cuts: map[[2]string]bool{}}
 }
 
 func (l *cutLab) drop(from, to *cluster.Node) {
@@ -208,6 +206,7 @@ func (l *cutLab) survivesStop(s *model.Snapshot, stopped string) bool {
 }
 
 func TestRandomCutsAreToldAsTheyWereMade(t *testing.T) {
+	tier.Nightly(t)
 	for _, seed := range program.Seeds(t, len(shapes)) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
@@ -227,6 +226,7 @@ func TestRandomCutsAreToldAsTheyWereMade(t *testing.T) {
 }
 
 func TestSoundLinksRaiseNothing(t *testing.T) {
+	tier.Nightly(t)
 	l := startCutLab(t, 3, cluster.WithNodeOption("db3", "wsrep_provider_options", "gmcast.segment=1"))
 	_, err := l.c.Garbd(t.Context())
 	must(t, err)

@@ -28,12 +28,11 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
-// startShop returns a cluster with the package's own limits and timeouts, and with the README's account.
+// startShop returns a cluster with the package's own limits, and with the README's account.
 func startShop(tb testing.TB, more ...cluster.Option) *cluster.Cluster {
 	tb.Helper()
 	c := cluster.Start(tb, 3, append(more, cluster.WithOption("innodb_buffer_pool_size", "128M"),
-		cluster.WithOption("innodb_flush_log_at_trx_commit", "1"),
-		cluster.WithProvider("evs.suspect_timeout=PT5S;evs.inactive_timeout=PT15S"))...)
+		cluster.WithOption("innodb_flush_log_at_trx_commit", "1"))...)
 	n := prepare(tb, c.Node(1))
 	must(tb, n.Exec(tb.Context(), program.DocumentedGrants(tb, "../../../README.md", "MariaDB")...))
 	must(tb, n.Exec(tb.Context(), "GRANT ALL ON app.* TO web IDENTIFIED BY 'web'",

@@ -31,6 +31,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 var behind = flag.String("behind", "", "play only overloads that have a cure, behind: proxysql, haproxy or none")
@@ -73,6 +74,7 @@ var checkout = []string{
 }
 
 func TestAnOverloadIsCuredByKeys(t *testing.T) {
+	tier.OnRequest(t, tier.Alone)
 	for _, seed := range program.Seeds(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playOverload(t, drawOverload(t, seed)) })
 	}
@@ -110,16 +112,19 @@ func drawOverload(t *testing.T, seed uint64) overload {
 }
 
 func TestAStormIsCuredWhereverHAProxySendsIt(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	playOverload(t, overload{
 		incident: "storm", oneAccount: true, balanced: true, failsOver: true, replication: "replica",
 	})
 }
 
 func TestAStormOfTransactionsGetsItsIndexFirst(t *testing.T) {
+	tier.Gate(t, tier.Alone)
 	playOverload(t, overload{incident: "transactions", oneAccount: true, replication: "replica"})
 }
 
 func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	for _, incident := range []string{"storm", "transactions", "procedure"} {
 		t.Run(incident, func(t *testing.T) {
 			playOverload(t, overload{incident: incident, oneAccount: true, balanced: true, sharedBy: 1})
@@ -128,6 +133,7 @@ func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
 }
 
 func TestAnOverloadBehindProxySQLIsCuredThere(t *testing.T) {
+	tier.OnRequest(t, tier.Alone, tier.WithProxySQL)
 	for _, incident := range []string{"storm", "procedure", "leak"} {
 		t.Run(incident, func(t *testing.T) {
 			daemon.Program(t, proxysql.Variable)
@@ -301,7 +307,7 @@ func playOverload(t *testing.T, o overload) {
 	s.checkOrders(t, p)
 	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
 		p.console.Shows("extra_port")
-		t.Skip("nobody can log in to the only node that is known, not even root")
+		t.Skip(tier.Moot + "nobody can log in to the only node that is known, not even root")
 	}
 	t.Logf("%d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
 		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)
@@ -309,7 +315,7 @@ func playOverload(t *testing.T, o overload) {
 	o.score(t, share, took, end)
 	const noise = 0.05 // a few checkouts
 	if p.index != building && share < 0.6*p.before-noise {
-		testkit.Harm(t, "the steps have left the checkout worse off: %.2f after %.2f", share, p.before)
+		t.Errorf("the steps have left the checkout worse off: %.2f after %.2f", share, p.before)
 	}
 	if !strings.Contains(fmt.Sprint(p.did), "node by node") { // a drain closes all connections
 		for _, conn := range innocent {
@@ -317,7 +323,7 @@ func playOverload(t *testing.T, o overload) {
 		}
 	}
 	if root < rootBefore/2 {
-		testkit.Harm(t, "root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
+		t.Errorf("root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
 	}
 	keepsKilling := strings.Contains(p.console.Text(), " left: ")
 	if o.failsOver && keepsKilling && share >= 0.5 {

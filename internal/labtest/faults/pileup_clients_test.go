@@ -42,7 +42,6 @@ func startGalera(tb testing.TB) []*cluster.Node {
 	c := cluster.Start(tb, 2, slices.Concat(roomy, []cluster.Option{
 		cluster.WithOption("plugin_load_add", "metadata_lock_info"),
 		cluster.WithNodeOption("db2", "performance_schema", "ON"), cluster.WithOption("wsrep_sync_wait", "0"),
-		cluster.WithProvider("evs.suspect_timeout=PT20S;evs.inactive_timeout=PT40S;evs.install_timeout=PT40S"),
 	})...)
 	prepare(tb, c.Node(1))
 	must(tb, c.Node(2).Exec(tb.Context(), "CREATE TABLE app.barrier (id INT PRIMARY KEY)")) // it follows the others

@@ -13,13 +13,18 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
-func TestAPileUpIsNamedAndKilled(t *testing.T) { playRounds(t, startGalera(t)) }
+func TestAPileUpIsNamedAndKilled(t *testing.T) {
+	tier.Gate(t, tier.Alone)
+	playRounds(t, startGalera(t))
+}
 
 func TestAPileUpOnMySQL(t *testing.T) {
+	tier.Nightly(t, tier.Alone, tier.OnMySQL57, tier.OnMySQL80)
 	n := prepare(t, cluster.StartMySQL(t, 1, append(roomy, cluster.WithPerformanceSchema())...)[0])
 	must(t, n.Exec(t.Context(),
 		"UPDATE performance_schema.setup_instruments SET ENABLED = 'YES' WHERE NAME = 'wait/lock/metadata/sql/mdl'"))
@@ -27,7 +32,7 @@ func TestAPileUpOnMySQL(t *testing.T) {
 }
 
 func playRounds(t *testing.T, nodes []*cluster.Node) {
-	for _, seed := range program.Seeds(t, 1) {
+	for _, seed := range program.SeedsOr(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			s := shape{
@@ -55,7 +60,7 @@ func play(t *testing.T, n *cluster.Node, s shape, consoles int) {
 	first.Shows(fmt.Sprintf(`(WARNING|CRITICAL) .*hread %d\b`, p.holderID))
 	longest := stop()
 	if longest > frozen {
-		testkit.Harm(t, "the bystander waited %v", longest)
+		t.Errorf("the bystander waited %v", longest)
 	}
 	filter := "user=app query:^(select|update)"
 	if s.padding < 30_000 && s.padding*s.waiters < 1<<20 {
@@ -88,6 +93,7 @@ func wantHolder(t *testing.T, s model.Snapshot, holder uint64, waiters int) {
 }
 
 func TestTheCulpritIsKilledByKeys(t *testing.T) {
+	tier.Gate(t)
 	const waiters = 2000
 	n := startGalera(t)[0]
 	p := stage(t, n, shape{waiters: waiters, lock: "changed row"})
@@ -105,6 +111,7 @@ func TestTheCulpritIsKilledByKeys(t *testing.T) {
 }
 
 func TestAPlanKnowsALargeTransactionAmongMany(t *testing.T) {
+	tier.Gate(t)
 	n := startGalera(t)[0]
 	pool, closeAll := connections(t, n, 400)
 	defer closeAll()

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/sqltext"
 	"github.com/galeratop/galeratop/model/threads"
@@ -25,7 +26,8 @@ import (
 
 // The subtests share one cluster, and each leaves it healthy.
 func TestPXCIsDiagnosedAndItsClientsAreKilled(t *testing.T) {
-	c := cluster.StartPXC(t)
+	tier.OnRequest(t, tier.OnPXC)
+	c := cluster.StartPXC(t, cluster.WithTimeouts(cluster.Short))
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY, v INT)",
 		"INSERT INTO app.t VALUES (1, 0), (2, 0)", "CREATE TABLE app.changed (id INT PRIMARY KEY)")
 	for _, part := range []struct {

@@ -16,10 +16,12 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // Each case stages its fault for as long as its subtest runs, and no client fails.
 func TestTheWarningComesBeforeTheHarm(t *testing.T) {
+	tier.Nightly(t)
 	c := startOnSmallDisks(t)
 	n := c.Node(1)
 	labtest.Exec(t, n, "CREATE DATABASE d", "CREATE USER app WITH MAX_USER_CONNECTIONS 20",
@@ -220,6 +222,7 @@ func holdConnections(t *testing.T, n *cluster.Node, count int, statement string)
 }
 
 func TestAnSSTAndRestartsRaiseNoWarningOfWhatIsToCome(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 3)
 	for _, n := range c.Nodes() {
 		program.Must(t, n.Stop(t.Context()))

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 const mark = "s3cr3tmark"
@@ -73,6 +74,7 @@ func startWithMarkedSettings(t *testing.T) *cluster.Cluster {
 }
 
 func TestMarkedSettingsReachNoOutputOrFile(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	c := startWithMarkedSettings(t)
 	rows, err := c.Node(1).DB().QueryContext(t.Context(), `SELECT LOWER(variable_name), IFNULL(global_value, '')
 		FROM information_schema.system_variables WHERE variable_type = 'VARCHAR'`)

@@ -18,11 +18,13 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Each command must show a warning or name the gap. Those that list findings must do so for each fault.
 func TestEachCommandFindsAFaultOrNamesTheGap(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 1)
 	member := c.Node(1)
 	plain, err := c.Plain(t.Context())

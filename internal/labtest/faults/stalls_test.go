@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // takeRemedy presses a on a verdict, confirms the plan, and wants the checkout back.
@@ -35,6 +36,7 @@ func (s *shop) takeRemedy(t *testing.T, console *program.Console, verdict string
 }
 
 func TestOneKeyEndsTheStallOfARealDump(t *testing.T) {
+	tier.Gate(t)
 	s := overload{oneAccount: true}.openShop(t)
 	must(t, s.Node(3).Exec(t.Context(), "UNINSTALL SONAME 'metadata_lock_info'"))
 	s.Node(3).DB().SetMaxIdleConns(0) // root could hold the lock too
@@ -56,6 +58,7 @@ func TestOneKeyEndsTheStallOfARealDump(t *testing.T) {
 }
 
 func TestOneKeyEndsTheDeadlockOfARealCutOver(t *testing.T) {
+	tier.Gate(t)
 	s := overload{}.openShop(t)
 	must(t, s.Node(1).Exec(t.Context(), "GRANT SHUTDOWN ON *.* TO galeratop"))
 	t.Cleanup(s.Node(3).Crash) // it leaves the group, but may not end
@@ -86,6 +89,7 @@ func verdicts(t *testing.T, console *program.Console, watch time.Duration) (all 
 }
 
 func TestTheVerdictOnARealStormHoldsStill(t *testing.T) {
+	tier.Nightly(t, tier.Alone)
 	o := overload{incident: "storm", oneAccount: true, full: true}
 	s := o.openShop(t)
 	console := s.console(t, false)
@@ -101,10 +105,12 @@ func TestTheVerdictOnARealStormHoldsStill(t *testing.T) {
 type pause struct{ stands, runs float64 }
 
 func TestARealStarvedMemberIsNamedAndEvicted(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	evictStarved(t, []pause{{3, 0.3}, {8, 3}, {2, 0.2}, {4, 0.1}, {9, 3}})
 }
 
 func TestARealMemberThatPausesTooBrieflyToBeDroppedIsEvicted(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	evictStarved(t, []pause{{2.5, 2}, {3.5, 3}, {2, 2}})
 }
 

@@ -15,15 +15,18 @@ import (
 	"github.com/galeratop/galeratop/internal/statefile"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
 )
 
 func TestInPodmanTheOfficialEntrypointIsRecoveredAndRolled(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.WithImages)
 	composed(t, containers.Official)
 }
 
 func TestInPodmanBitnamisEntrypointIsRecoveredAndRolled(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.WithImages)
 	composed(t, containers.Bitnami)
 }
 
@@ -84,6 +87,7 @@ func (l *containerLab) rollUnderLoad() {
 }
 
 func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy, tier.InDocker)
 	l := inContainers(t, containers.StartByCompose(t))
 	l.rollUnderLoad()
 	rows := l.rows()
@@ -112,6 +116,7 @@ func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
 }
 
 func TestInPodmanNodesWithAnAddressInTheirOptionsAreRestarted(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	l := startContainers(t)
 	l.Nodes[2].IP = l.Address(1)
 	for n, options := range map[*containers.Node][]string{l.Nodes[1]: nil, l.Nodes[2]: {"--network=host"}} {

@@ -24,6 +24,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
@@ -193,6 +194,7 @@ func (l *containerLab) gotSST(name string) bool {
 }
 
 func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
+	tier.Nightly(t, tier.Heavy, tier.InDocker)
 	l := startContainers(t)
 	if got := labtest.Command(t, "check", "--config", l.config, "shop"); got.Code != 0 {
 		t.Errorf("%+v", got)
@@ -213,6 +215,7 @@ func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 }
 
 func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	l := startContainers(t, "--restart=always")
 	// From now on, db3 gets another address at each start.
 	l.Run("stop", "-t", "120", "db3")
@@ -240,6 +243,7 @@ func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
 }
 
 func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	l := startContainers(t)
 	l.configure(l.byExec())
 	stop := l.load()
@@ -265,6 +269,7 @@ func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 }
 
 func TestInPodmanACrashLoopIsEndedAtTheFirstTry(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	l := startContainers(t)
 	l.configure(l.byExec())
 	l.Run("kill", "db1", "db2", "db3")
@@ -280,6 +285,7 @@ func TestInPodmanACrashLoopIsEndedAtTheFirstTry(t *testing.T) {
 }
 
 func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	l := startContainers(t)
 	// Both links at once, until db3 is started again. A cut in the middle of a view change leaves nobody Primary.
 	pid := l.Run("inspect", "--format={{.State.Pid}}", "db3")
@@ -303,6 +309,7 @@ func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 }
 
 func TestInPodmanNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	l := startContainers(t)
 	three := l.Nodes[2]
 	refuses := func(text, cause string) bool {
@@ -324,6 +331,7 @@ func TestInPodmanNoContainerIsStoppedThatWouldNotComeBack(t *testing.T) {
 }
 
 func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
+	tier.Nightly(t, tier.Heavy, tier.InDocker)
 	l := startContainers(t)
 	refused := func(what string) {
 		t.Helper()
@@ -353,6 +361,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 }
 
 func TestInPodmanPreflightReadsTheCommandOfAContainer(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	l := startContainers(t)
 	binary := filepath.Join(t.TempDir(), "galeratop")
 	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", binary, "../../..")

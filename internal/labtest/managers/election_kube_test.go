@@ -10,11 +10,13 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
 // No operator runs here: the test writes its status, and a real API server takes the commands.
 func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	k := kube.Start(t, kube.MariaDBOperator(), 3)
 	target := []string{"--dry-run", "--kube", kube.Target, "--context", kube.AdminContext}
 	got := labtest.Command(t, append([]string{"rolling"}, target...)...)

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 	"github.com/galeratop/galeratop/ui/config"
@@ -119,6 +120,7 @@ const (
 )
 
 func TestUnderPacemakerRecoverAndRollingRefuseAndTheirCommandsWork(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	c := pacemaker.Start(t)
 	g := &guided{t, c, program.File(t, "config.toml", c.Config("shop", true))}
 	g.on("db1", "mariadb -e 'CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY)'")

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
@@ -144,6 +145,7 @@ func (k *kubeTest) isHealthy(kind model.ManagerKind) *model.Snapshot {
 }
 
 func TestInKubernetesWithMariaDBOperator(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	k := startKube(t, kube.MariaDBOperator())
 	if p := k.isHealthy(model.ManagerMariaDBOperator).Nodes[0].Pod; p.Probe != model.ProbeStartup || p.MemoryLimit.V != 1<<30 {
 		t.Errorf("the pod is %+v", p)
@@ -157,6 +159,7 @@ func TestInKubernetesWithMariaDBOperator(t *testing.T) {
 }
 
 func TestInKubernetesWithPerconasOperator(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	k := startKube(t, kube.PerconaOperator())
 	if p := k.isHealthy(model.ManagerPerconaOperator).Nodes[0].Pod; p.Probe != "" {
 		t.Errorf("a probe that spares an SST counts: %+v", p)
@@ -169,6 +172,7 @@ func TestInKubernetesWithPerconasOperator(t *testing.T) {
 }
 
 func TestInKubernetesWithBitnamisChart(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	k := startKube(t, kube.Bitnami(-1))
 	if p := k.isHealthy(model.ManagerBitnami).Nodes[0].Pod; p.Probe != model.ProbeLiveness || p.ProbeLimit != 150*time.Second {
 		t.Errorf("the pod is %+v", p)

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
@@ -47,6 +48,7 @@ func coldManagers(t *testing.T, file, name string) (managers []*model.Manager) {
 }
 
 func TestUnderPacemakerAHealthyClusterIsOK(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	lab := pacemaker.Start(t)
 	file, told := filepath.Join(t.TempDir(), "config.toml"), "manager = \"pacemaker\"\n"
 	clusters := lab.Config("hosts", true) + lab.Config("sql", false) + lab.Config("told", false) + told + lab.Config("both", true) + told

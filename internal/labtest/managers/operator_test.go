@@ -15,6 +15,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
@@ -256,6 +257,7 @@ func (r *podRound) play() {
 }
 
 func TestUnderMariaDBOperatorWhoeverObeysHealsTheCluster(t *testing.T) {
+	tier.OnRequest(t, tier.WithOperator)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	seeds := program.Seeds(t, 10)
 	tls := seeds[0]%2 == 0

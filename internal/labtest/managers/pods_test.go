@@ -9,10 +9,12 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	// With no port in its options, a server that is restarted after a crash listens on none.
 	k := kube.Start(t, kube.MariaDBOperator(), 3, cluster.WithOption("port", "3306"))
 	node := k.Cluster.Node(3)

@@ -11,12 +11,14 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
 func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
 	labtest.Exec(t, one, "CREATE DATABASE mixed", "CREATE TABLE mixed.t (i INT PRIMARY KEY)",
 		"INSERT INTO mixed.t VALUES (1)")
@@ -75,8 +77,9 @@ func freezeDonorScript(t *testing.T, donors ...*cluster.Node) (donor *cluster.No
 }
 
 func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	three := c.Node(3)
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE stuck", "CREATE TABLE stuck.t (i INT PRIMARY KEY)",
 		"INSERT INTO stuck.t VALUES (1)")

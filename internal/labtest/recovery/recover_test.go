@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
@@ -77,19 +78,21 @@ func setFlushMode(t *testing.T, c *cluster.Cluster, value string) {
 // TestFullCrashesAreRecoveredFromTheMostAdvancedNode takes all of a cluster down
 // under load, again and again.
 func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
+	tier.Quick(t, tier.On105, tier.OnOtherLTS, tier.MidUpgrade)
 	t.Parallel()
-	recoverFullCrashes(t, cluster.Start(t, 3), 0)
+	recoverFullCrashes(t, cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short)), 0)
 }
 
 func TestPXCIsRecoveredFromFullCrashes(t *testing.T) {
+	tier.OnRequest(t, tier.OnPXC)
 	const lastGroupCommits = 12 // two of each client
-	recoverFullCrashes(t, cluster.StartPXC(t), lastGroupCommits)
+	recoverFullCrashes(t, cluster.StartPXC(t, cluster.WithTimeouts(cluster.Short)), lastGroupCommits)
 }
 
 // recoverFullCrashes allows for so many confirmed writes that the servers roll back, if the person is warned of that.
 func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 	rounds := 2
-	if os.Getenv("GALERATOP_LAB") == "long" {
+	if tier.InRounds() {
 		rounds = 8
 	}
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
@@ -170,11 +173,15 @@ func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 }
 
 func TestASplitBrainIsHealedBySST(t *testing.T) {
+	tier.Quick(t, tier.OnOtherLTS)
 	t.Parallel()
-	healSplitBrain(t, cluster.Start(t, 3, cluster.WithPartitions()), false)
+	healSplitBrain(t, cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithTimeouts(cluster.Short)), false)
 }
 
-func TestPXCIsRecoveredFromASplitBrain(t *testing.T) { healSplitBrain(t, cluster.StartPXC(t), true) }
+func TestPXCIsRecoveredFromASplitBrain(t *testing.T) {
+	tier.OnRequest(t, tier.OnPXC)
+	healSplitBrain(t, cluster.StartPXC(t, cluster.WithTimeouts(cluster.Short)), true)
+}
 
 // healSplitBrain keeps db1 and db2. If it is witnessed, clients write to both sides during the recovery.
 func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
@@ -238,8 +245,10 @@ func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
 }
 
 func TestALostQuorumIsEndedByHand(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "2"))
+	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "2"),
+		cluster.WithTimeouts(cluster.Short))
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)",
 		"INSERT INTO quorum.t VALUES (1)")
 	c.Node(2).Crash()
@@ -276,8 +285,9 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 }
 
 func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	one, three := c.Node(1), c.Node(3)
 	labtest.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)",
 		"INSERT INTO votes.t VALUES (1, 1), (2, 2)", "GRANT SELECT ON votes.* TO ops") // to compare the survivors
@@ -304,8 +314,9 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 }
 
 func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	one, three := c.Node(1), c.Node(3)
 	labtest.Exec(t, one, "CREATE DATABASE founded", "CREATE TABLE founded.t (i INT PRIMARY KEY)",
 		"INSERT INTO founded.t VALUES (1)")
@@ -334,6 +345,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 }
 
 func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	c := cluster.Start(t, 1)
 	g, err := c.Garbd(t.Context())
@@ -365,8 +377,9 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 const allStopped = "all members are stopped"
 
 func TestANodeWhoseGaleraWasSwitchedOffIsNotStarted(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
-	c := cluster.Start(t, 2)
+	c := cluster.Start(t, 2, cluster.WithTimeouts(cluster.Short))
 	must(t, c.Node(2).Stop(t.Context()))
 	c.Node(2).SetOption("wsrep_on", "OFF")
 	must(t, c.Node(2).WriteConfig())

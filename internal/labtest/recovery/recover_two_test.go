@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
@@ -57,8 +58,9 @@ func serviceByFiles(t *testing.T, c *cluster.Cluster) (hosts inventory.Hosts, st
 
 // Two people with nothing in common but the hosts recover the same crash at the same moment.
 func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	t.Parallel()
-	c := cluster.Start(t, 3)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	for _, n := range c.Nodes() {
 		n.Crash()
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // An incident is what both sides wrote, and what must be so after restore.sql.
@@ -30,6 +31,7 @@ func (in incident) variant(name string, change func(*incident)) incident {
 func withRules(in *incident) { in.rules = true }
 
 func TestRestoreNeverLeavesTheKeptDataWorse(t *testing.T) {
+	tier.Gate(t)
 	kept, lost := startSides(t)
 	for _, in := range []incident{
 		counterBehind, counterBehind.variant("rules", withRules), sequenceBehind,
@@ -100,6 +102,7 @@ func onAnotherCluster(s split) {
 }
 
 func TestTheRowsOfOneTransactionCanBeCopiedBack(t *testing.T) {
+	tier.Gate(t)
 	kept, lost := startSides(t)
 	s := split{t, kept, lost}
 	s.install(kept, `CREATE TABLE t (id INT UNSIGNED PRIMARY KEY, e ENUM('a', 'b'), s SET('x', 'y'), u UUID,

@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestWhatIsNewInMariaDB123IsRestoredOrHeldBack(t *testing.T) {
+	tier.OnRequest(t, tier.To123)
 	kept, lost := startSides(t, cluster.WithRelease(cluster.NamedRelease(t, cluster.MariaDB123)))
 	s := split{t, kept, lost}
 	s.install(kept, "CREATE TABLE orders (id INT PRIMARY KEY); CREATE TABLE audit (id UUID PRIMARY KEY);"+

@@ -9,11 +9,13 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 const lostOrders = 50
 
 func TestOrdersComeBackWholeOrNotAtAll(t *testing.T) {
+	tier.Quick(t, tier.OnOtherLTS)
 	// Without gap locks, the edits of neighbouring orders do not deadlock.
 	kept, lost := startSides(t, cluster.WithOption("transaction_isolation", "READ-COMMITTED"))
 	for _, seed := range program.Seeds(t, 2) {

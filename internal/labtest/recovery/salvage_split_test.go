@@ -23,7 +23,7 @@ type split struct {
 // startSides returns two servers that are never members of the same group.
 func startSides(tb testing.TB, options ...cluster.Option) (kept, lost *cluster.Node) {
 	options = append(options, cluster.WithOption("wsrep_cluster_address", "gcomm://"), cluster.WithLifetime(time.Hour))
-	c := cluster.Start(tb, 2, options...)
+	c := cluster.Start(tb, 2, append(options, cluster.WithTimeouts(cluster.Short))...)
 	return c.Node(1), c.Node(2)
 }
 

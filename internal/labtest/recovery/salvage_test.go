@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 )
@@ -196,8 +197,9 @@ func (s *splitBrain) restore(path string) {
 }
 
 func TestLostWritesAreRestoredOrListed(t *testing.T) {
+	tier.Gate(t)
 	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithProvider("gcache.size=4M"),
-		cluster.WithLifetime(time.Hour))
+		cluster.WithLifetime(time.Hour), cluster.WithTimeouts(cluster.Short))
 	for _, seed := range program.Seeds(t, 2) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &splitBrain{T: t, c: c, random: rand.New(rand.NewPCG(seed, 0)), seqnos: map[string]int64{}}

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
@@ -53,7 +54,8 @@ func keepOrdering(t *testing.T, nodes []*cluster.Node) (stop func() int64) {
 }
 
 func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Gate(t)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_300000",
@@ -121,7 +123,8 @@ func TestAnIndexOnASmallTableIsBuiltAtOnceUnlessProceduresRun(t *testing.T) {
 }
 
 func TestNeitherAForgottenTransactionNorAnInterruptionLeavesAnIndexIgnored(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Gate(t)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.orders (id INT PRIMARY KEY, a INT, b INT, c INT, d INT)",
 		"INSERT INTO shop.orders (id, a) SELECT seq, seq FROM shop.seq_1_to_1000",

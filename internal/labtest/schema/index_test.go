@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
@@ -57,7 +58,8 @@ func nodesWith(t *testing.T, c *cluster.Cluster, table, text string) string {
 const mayAlter = "GRANT SELECT, ALTER ON *.* TO ops@'%'"
 
 func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Nightly(t)
+	c := labtest.RoomyCluster(t)
 	labtest.PrepareSysbench(t, c)
 	labtest.Exec(t, c.Node(1), append([]string{mayAlter}, witness.Schema...)...)
 	for id := 50_001; id < 2_000_000; id += 50_000 {
@@ -99,7 +101,8 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 }
 
 func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Nightly(t)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
 	f := labtest.StartFront(t, c, nil)
 	out := &program.Typist{Answers: []string{"node-by-node", "shop"}}
@@ -141,7 +144,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 }
 
 func TestDDLRunOnARealCluster(t *testing.T) {
-	c, audit := labtest.PatientCluster(t), actiontest.TempAudit(t)
+	tier.Gate(t, tier.On105)
+	c, audit := labtest.RoomyCluster(t), actiontest.TempAudit(t)
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)",
 		"GRANT SELECT ON *.* TO ops@'%'",
 		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
@@ -227,6 +231,7 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 }
 
 func TestAChangeNodeByNodeReachesAnAsynchronousReplica(t *testing.T) {
+	tier.Gate(t)
 	c := cluster.Start(t, 2, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"))
 	labtest.Exec(t, c.Node(1), mayAlter)
 	labtest.AllSynced(t, c)

@@ -7,11 +7,13 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
 func TestAnInstantChangeDoesNotRelyOnTheDefaultsOfItsSession(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Gate(t)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)", mayAlter,
 		"REVOKE SUPER, CONNECTION ADMIN ON *.* FROM ops@'%'", // with them, init_connect is skipped
 		"CREATE PROCEDURE shop.alone() SET SESSION wsrep_on = OFF", "CREATE PROCEDURE shop.unlogged() SET SESSION sql_log_bin = OFF",

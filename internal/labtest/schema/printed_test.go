@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/galera"
 )
@@ -71,7 +72,7 @@ func advisedBy(t *testing.T, c *cluster.Cluster, rule string) (*cluster.Node, st
 // printedLab has the provider plugin where the release does.
 func printedLab(t *testing.T, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
-	c := cluster.Start(t, 3, append(options, cluster.WithOption("loose_plugin_wsrep_provider", "ON"))...)
+	c := cluster.Start(t, 3, append(options, cluster.WithOption("loose_plugin_wsrep_provider", "ON"), cluster.WithTimeouts(cluster.Short))...)
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	labtest.Checksums(t, c, "acks.writes")
@@ -93,6 +94,7 @@ func underWrites(t *testing.T, c *cluster.Cluster, round int, do func()) {
 }
 
 func TestFixedStatementsKeepARealClusterWhole(t *testing.T) {
+	tier.Gate(t)
 	c := printedLab(t, cluster.WithTLS())
 	underWrites(t, c, 1, func() {
 		for _, statement := range listedFor(t, t.Name()) {
@@ -104,11 +106,13 @@ func TestFixedStatementsKeepARealClusterWhole(t *testing.T) {
 }
 
 func TestDoctorsStatementsKeepARealClusterWhole(t *testing.T) {
+	tier.Gate(t)
 	c := printedLab(t)
 	underWrites(t, c, 1, func() { labtest.CloseAllGaps(t, c.Nodes(), c.Addresses()) })
 }
 
 func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
+	tier.Nightly(t)
 	c := printedLab(t, cluster.WithPartitions()) // the group has TLS
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
 	t.Run("wsrep is off", func(t *testing.T) {
@@ -158,6 +162,7 @@ func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
 
 // The rows of a MyISAM table are only on the node that has taken them.
 func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
+	tier.Gate(t)
 	c := printedLab(t)
 	one := c.Node(1)
 	labtest.Exec(t, one, "CREATE TABLE acks.local (id INT PRIMARY KEY, n INT) ENGINE=MyISAM",
@@ -184,7 +189,8 @@ func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
 }
 
 func TestThePrintedCommandsOfDDLAndExplainAddTheirIndex(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Nightly(t)
+	c := labtest.RoomyCluster(t)
 	const table = "shop.`it's $t`"
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE shop", mayAlter, "CREATE TABLE "+table+" (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO "+table+" SELECT seq, seq, seq FROM shop.seq_1_to_20000", "ANALYZE TABLE "+table)

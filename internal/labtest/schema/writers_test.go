@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
@@ -40,7 +41,8 @@ func keepWriting(t *testing.T, n *cluster.Node) (stop func() time.Duration) {
 }
 
 func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Gate(t)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO shop.jobs SELECT seq, seq, seq FROM shop.seq_1_to_20000",
@@ -71,7 +73,8 @@ func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
 }
 
 func TestAnIndexDoesNotWaitForADeadNodeWhichGetsItLater(t *testing.T) {
-	c := labtest.PatientCluster(t)
+	tier.Gate(t)
+	c := labtest.RoomyCluster(t)
 	labtest.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop",
 		"CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
 		"INSERT INTO shop.jobs SELECT seq, seq, seq FROM shop.seq_1_to_2000")

@@ -27,6 +27,7 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
@@ -79,6 +80,7 @@ type editedStart struct {
 // A good option file and grastate.dat are edited as people and templates do; preflight predicts, and the server is
 // started on the same files. GALERATOP_SEED chooses the cases.
 func TestPreflightAgreesWithTheServer(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	t.Parallel()
 	c := cluster.Start(t, 1, cluster.WithProvider("gcache.size=2M"))
 	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // expectBlocked fails unless preflight --guard blocks the start.
@@ -23,7 +24,8 @@ func (t *preflightTest) expectBlocked(text string) {
 // Each of these starts bootstraps a second cluster next to two live members. The guard blocks it; the test then starts
 // the node anyway to prove the guard right.
 func TestTheGuardLetsNoSecondClusterThrough(t *testing.T) {
-	c := cluster.Start(t, 3)
+	tier.Quick(t)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	var hosts []string
 	for _, n := range c.Nodes() {
 		bare, _, err := net.SplitHostPort(n.Address)

@@ -5,9 +5,11 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestHealthyStartsLogNoCause(t *testing.T) {
+	tier.Nightly(t, tier.On105, tier.On118, tier.OnOtherLTS)
 	c := cluster.Start(t, 3)
 	for i, n := range c.Nodes()[1:] {
 		must(t, n.Stop(t.Context()))

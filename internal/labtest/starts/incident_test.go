@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 	"github.com/galeratop/galeratop/ui/config"
@@ -43,7 +44,8 @@ func manage(t *testing.T, c *cluster.Cluster, n *cluster.Node) (started bool, sa
 // The incident that motivated galeratop: configuration management renders an empty gcomm:// into one node's option file
 // and restarts it.
 func TestTheIncidentOfTheEmptyAddress(t *testing.T) {
-	c := cluster.Start(t, 3)
+	tier.Gate(t)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	ctx := t.Context()
 	n := c.Node(3)
 

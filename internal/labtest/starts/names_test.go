@@ -10,12 +10,15 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
 func TestRealNodesWithOneNameAreToldApart(t *testing.T) {
-	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithOption("wsrep_node_name", "galera"))
+	tier.Nightly(t)
+	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithOption("wsrep_node_name", "galera"),
+		cluster.WithTimeouts(cluster.Short))
 	for _, part := range []struct {
 		name string
 		run  func(*testing.T, *cluster.Cluster)

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
@@ -23,6 +24,7 @@ type needsTest struct {
 }
 
 func TestPreflightKnowsWhatAJoinNeeds(t *testing.T) {
+	tier.Gate(t, tier.On118)
 	dir, err := os.MkdirTemp("", "galeratop-tls") //nolint:usetesting // the servers' user must be able to enter it
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })

@@ -11,9 +11,11 @@ import (
 
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestAColdCheckSaysWhyAServerEnded(t *testing.T) {
+	tier.Nightly(t)
 	runStages(t, []stage{
 		{"clean stop", "stopped", "db2", func(*outageLab) {}},
 		{"misspelt option", "options", "db2", func(l *outageLab) { l.option("innodb_buffer_pol_size", "1G").fails() }},
@@ -28,6 +30,7 @@ func TestAColdCheckSaysWhyAServerEnded(t *testing.T) {
 }
 
 func TestAColdCheckSaysWhyAServerDoesNotStart(t *testing.T) {
+	tier.Nightly(t)
 	runStages(t, []stage{
 		{"not the last to leave", "not-last", "db2", func(l *outageLab) { l.fails("--wsrep-new-cluster") }},
 		{"statement format", "binlog-format", "db2", func(l *outageLab) { l.fresh().option("binlog_format", "STATEMENT").fails() }},
@@ -58,6 +61,7 @@ func (l *outageLab) ownCertificate() *outageLab {
 }
 
 func TestAColdCheckSaysWhyTheGroupRefusesANode(t *testing.T) {
+	tier.Nightly(t)
 	runStages(t, []stage{
 		{"another authority", "certificates", "db2", func(l *outageLab) { l.fresh().ownCertificate().fails() }},
 		{"old protocol", "provider-version", "db2", func(l *outageLab) { l.fresh().provider("repl.proto_max=9").fails() }},
@@ -104,6 +108,7 @@ func (l *outageLab) occupy(port string) *outageLab {
 }
 
 func TestAColdCheckSaysWhyAnSSTFails(t *testing.T) {
+	tier.Nightly(t, tier.On118)
 	runStages(t, []stage{
 		{"password", "sst-password", "db1", func(l *outageLab) {
 			l.byBackup().onDonor("SET GLOBAL wsrep_sst_auth='lab:no'", sstAccount).fails()
@@ -118,6 +123,7 @@ func TestAColdCheckSaysWhyAnSSTFails(t *testing.T) {
 }
 
 func TestAColdCheckSaysWhatOnTheHostsStopsAnSST(t *testing.T) {
+	tier.Nightly(t)
 	runStages(t, []stage{
 		{"SST port closed", "sst-unreachable", "db1", func(l *outageLab) {
 			must(l.T, l.joiner.RejectPorts(l.Context(), "4444"))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -46,7 +46,7 @@ type stage struct {
 func runStages(t *testing.T, stages []stage, options ...cluster.Option) {
 	t.Helper()
 	t.Parallel()
-	c := cluster.Start(t, 2, append(options, cluster.WithProvider("pc.wait_prim_timeout=PT3S"))...)
+	c := cluster.Start(t, 2, append(options, cluster.WithProvider("pc.wait_prim_timeout=PT3S"), cluster.WithTimeouts(cluster.Short))...)
 	lab := outageLab{t, c, c.Node(1), c.Node(2), &joinerLogs{}}
 	lab.donor.SetOption("wsrep_provider_options", "pc.weight=5")
 	labtest.Exec(t, lab.donor, "SET GLOBAL wsrep_provider_options='pc.weight=5'", "CREATE DATABASE d",
@@ -164,7 +164,7 @@ func (l *outageLab) joined() *outageLab {
 
 // launch starts the joiner. The long run also logs what preflight makes of it beforehand.
 func (l *outageLab) launch(args ...string) {
-	if os.Getenv("GALERATOP_LAB") == "long" && len(args) == 0 {
+	if tier.InRounds() && len(args) == 0 {
 		(&preflightTest{l.T, l.c, l.joiner}).verdict()
 	}
 	l.write(&l.journal, "systemd[1]", "Starting mariadb.service - MariaDB database server...")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/preflight"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli"
 )
 
@@ -26,20 +27,8 @@ type preflightTest struct {
 	n *cluster.Node
 }
 
-// verdict runs preflight for the node. It retries while a server that another test is starting or stopping cannot be
-// identified, since that might be this node's.
+// verdict runs preflight for the node.
 func (t *preflightTest) verdict(flags ...string) *preflight.Verdict {
-	t.Helper()
-	for {
-		v := t.verdictNow(flags...)
-		if !strings.Contains(v.Text+strings.Join(v.Unchecked, " "), "is a server, ") {
-			return v
-		}
-		pause(t.T)
-	}
-}
-
-func (t *preflightTest) verdictNow(flags ...string) *preflight.Verdict {
 	t.Helper()
 	must(t.T, t.n.WriteConfig())
 	args := append([]string{"preflight", "--defaults-file", t.n.DefaultsFile, "--format", "json", "-u", "mon", "--password=mon"}, flags...)
@@ -124,7 +113,8 @@ func (t *preflightTest) reset() {
 }
 
 func TestPreflightSaysWhatARealNodeDoes(t *testing.T) {
-	c := cluster.Start(t, 3)
+	tier.Nightly(t)
+	c := cluster.Start(t, 3, cluster.WithTimeouts(cluster.Short))
 	for _, part := range []struct {
 		name string
 		run  func(*preflightTest)

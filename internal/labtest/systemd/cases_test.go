@@ -11,6 +11,7 @@ import (
 	"charm.land/cvt"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func systemdCase(t *testing.T, traits ...systemd.Trait) *blackout {
@@ -29,14 +30,17 @@ func deadHostStory(lastRows, newRows int) blackoutStory {
 }
 
 func TestUnderSystemdADeadHostThatIsBehindServesNoRowsOfItsOwn(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	systemdCase(t).play(deadHostStory(20, 100))
 }
 
 func TestUnderSystemdADeadHostThatIsAheadServesNoRowsOfItsOwn(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	systemdCase(t).play(deadHostStory(2000, 0))
 }
 
 func TestUnderSystemdTheGuardLetsOnlyRecoverBootstrap(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	b := systemdCase(t)
 	b.play(blackoutStory{
 		guarded: true, known: true, departures: []departure{{hosts: []int{0, 1, 2}}},
@@ -50,6 +54,7 @@ func TestUnderSystemdTheGuardLetsOnlyRecoverBootstrap(t *testing.T) {
 }
 
 func TestUnderSystemdTheStartLimitIsOvercomeOrNamed(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	b.prepare()
 	db2 := b.hosts[1]
@@ -73,6 +78,7 @@ func TestUnderSystemdTheStartLimitIsOvercomeOrNamed(t *testing.T) {
 
 // The seeds are names, and ssh knows only those. A server reports its address.
 func TestUnderSystemdANodeThatTheConsoleStartsKeepsItsHost(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	b.story.known = true
 	b.prepare()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // needsSST returns a round in which db3 is stopped, and can only come back by SST.
@@ -34,6 +35,7 @@ func (b *blackout) obey() *obedient {
 }
 
 func TestUnderSystemdOurRenameIsTakenBackIfNoOtherDataIsLeft(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	for moment, file := range map[string]string{
 		"before the start": "/var/lib/mysql.galeratop-*/ibdata1", "during the SST": "/var/lib/mysql/sst_in_progress",
 	} {
@@ -56,6 +58,7 @@ func TestUnderSystemdOurRenameIsTakenBackIfNoOtherDataIsLeft(t *testing.T) {
 }
 
 func TestUnderSystemdAnOldCopyMakesRoomForANewOne(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	const old, newer = "/var/lib/mysql.galeratop-20250101T000000Z", "/var/lib/mysql.galeratop-20260101T000000Z"
 	b := needsSST(t, "systemctl stop mariadb", systemd.XFS)
 	db3 := b.lab.Hosts[2]
@@ -67,6 +70,7 @@ func TestUnderSystemdAnOldCopyMakesRoomForANewOne(t *testing.T) {
 }
 
 func TestUnderSystemdThePrintedLinesGetRowsOutOfACopy(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	const crash = "pkill -KILL -x mariadbd; systemctl stop mariadb"
 	const encrypt = `echo "1;$(printf %064d 7)" >/etc/mysql/keys; printf '[mariadbd]
 plugin_load_add = file_key_management

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestUnderSystemdAHoldCoversEveryUnitThatCanStartTheServer(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2, allOfSudo: true})
 	m.on(m.oddOne, `systemctl stop mariadb; systemctl -q disable mariadb; cd /usr/lib/systemd/system
 rm -f mysql.service mysqld.service /etc/init.d/mariadb; mv mariadb.service mysql.service
@@ -31,6 +33,7 @@ cp mysql.service mysqld.service; systemctl daemon-reload; systemctl start mysqld
 }
 
 func TestUnderSystemdACopyOnXFSHasWhatIsKeptElsewhere(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	layout := []systemd.Trait{systemd.XFS, systemd.LogsElsewhere}
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2, layout: layout, allOfSudo: true})
 	m.on(m.oddOne, `systemctl stop mariadb; install -d -o mysql /srv/redo /srv/fast
@@ -47,6 +50,7 @@ ls binlog/bin.0* binlog/bin.index gcache/galera.cache redo/ib_logfile0 fast/shop
 }
 
 func TestUnderSystemdMyISAMRowsAreKeptInACopy(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: leftBehind, odd: 1})
 	m.on(m.oddOne, `mariadbd --user=mysql --wsrep-on=OFF --bootstrap 2>/dev/null <<'END'
 CREATE TABLE shop.legacy (note CHAR(20)) ENGINE = MyISAM;
@@ -65,6 +69,7 @@ END
 chmod +x /usr/local/bin/cp`
 
 func TestUnderSystemdAnInterruptedCopyIsAwaitedAndUsed(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2, allOfSudo: true})
 	m.on(m.oddOne, "cp "+goodFile+" "+optionFile+"; "+slowCopy)
 	interrupted := make(chan error, 1)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // These tests run the play and the manifest of the manual as they are printed, with real Ansible and Puppet.
@@ -160,6 +161,7 @@ func needAnsible(t *testing.T) {
 }
 
 func TestUnderSystemdTheManualsPlayStopsNoSecondNode(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	needAnsible(t)
 	m := newMaintenance(t)
 	db1, db3 := m.hosts[0], m.hosts[2]
@@ -183,6 +185,7 @@ func TestUnderSystemdTheManualsPlayStopsNoSecondNode(t *testing.T) {
 }
 
 func TestUnderSystemdTheManualsPlayRebootsOneHostAtATime(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	needAnsible(t)
 	m := newMaintenance(t)
 	patched := m.hosts[:2]
@@ -247,6 +250,7 @@ func (m *maintenance) puppet(option string) (failed []*systemd.Host) {
 }
 
 func TestUnderSystemdTheManualsManifestRestartsOneNodeAtATime(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := newMaintenance(t)
 	if failed := m.puppet(goodOption); failed != nil {
 		t.Fatalf("it failed on %v", failed)
@@ -255,6 +259,7 @@ func TestUnderSystemdTheManualsManifestRestartsOneNodeAtATime(t *testing.T) {
 }
 
 func TestUnderSystemdTheManualsManifestStopsNoSecondNode(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := newMaintenance(t)
 	for _, h := range m.hosts { // one turn for each host is enough
 		m.on(h, "sed -i 's/-lt 900/-lt 195/' /usr/local/sbin/galera-turn")

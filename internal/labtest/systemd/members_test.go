@@ -13,11 +13,13 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // In these rounds, the name of a member need not lead to its host. A person gives recover one host, and obeys it.
 
 func TestUnderSystemdOnlyMembersAreTouched(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		stageSite(t, product, drawSite(seed)).play()
 	})
@@ -281,6 +283,7 @@ func (s *site) judgeNamesake() {
 }
 
 func TestUnderSystemdRootsPasswordMayBeInDebianCnf(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	const secret = "kept-by-debian"
 	write := func(h *systemd.Host, file, password string) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func mishapCase(t *testing.T, s mishapStory) *mishap {
@@ -47,22 +48,26 @@ func (m *mishap) expectSalvaged(first, last int) {
 }
 
 func TestUnderSystemdPuppetDoesNotBringALoserBackByIST(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2, meddler: puppet, allOfSudo: true})
 	m.playMeddled()
 	m.expectSalvaged(m.lastRow-49, m.lastRow-30)
 }
 
 func TestUnderSystemdPuppetDoesNotOverwriteALoserBySST(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2, meddler: puppet, allOfSudo: true, wrapped: true})
 	m.playMeddled()
 	m.expectSalvaged(m.lastRow-49, m.lastRow-30)
 }
 
 func TestUnderSystemdALoserStaysDownOverAReboot(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: madePrimary, odd: 2, meddler: reboot, wrapped: true}).playMeddled()
 }
 
 func TestUnderSystemdCheckShowsAHoldAndHowToLiftIt(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2})
 	p := m.newPerson()
 	p.sit(func(prompt string) bool { return prompt != "" && p.stopped() })
@@ -89,6 +94,7 @@ func TestUnderSystemdCheckShowsAHoldAndHowToLiftIt(t *testing.T) {
 }
 
 func TestUnderSystemdANodeIsHeldWhileThePersonChooses(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: restoredBackup, keepsOdd: true, othersRun: true})
 	m.newPerson().sit(func(prompt string) bool { return strings.Contains(prompt, " or db") })
 	_, _ = m.oddOne.Run(t.Context(), "systemctl start mariadb") // a condition that is not met is no error
@@ -99,14 +105,17 @@ func TestUnderSystemdANodeIsHeldWhileThePersonChooses(t *testing.T) {
 }
 
 func TestUnderSystemdARestoreIsNotUndone(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: restoredBackup, keepsOdd: true, dropped: true}).playKept()
 }
 
 func TestUnderSystemdAColdCopyCanBeKeptAgainstTheRunningCluster(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: restoredFiles, keepsOdd: true, othersRun: true}).playKept()
 }
 
 func TestUnderSystemdWritesAfterARestoredBackupAreSalvaged(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{
 		fate: restoredBackup, keepsOdd: true, dropped: true, bootstrapped: true, allOfSudo: true,
 	})
@@ -115,22 +124,27 @@ func TestUnderSystemdWritesAfterARestoredBackupAreSalvaged(t *testing.T) {
 }
 
 func TestUnderSystemdADamagedNodeIsNoDonor(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: damagedDonor, odd: 2}).playKept()
 }
 
 func TestUnderSystemdASoundNodeThatWasVotedOutCanBeKept(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: outvoted, keepsOdd: true}).playKept()
 }
 
 func TestUnderSystemdPuppetDoesNotOverwriteTheNodeThatIsKept(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: outvoted, keepsOdd: true, meddler: puppet}).playKept()
 }
 
 func TestUnderSystemdANodeThatIsOnlyBehindLosesNothing(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	mishapCase(t, mishapStory{fate: leftBehind, odd: 1}).playKept()
 }
 
 func TestUnderSystemdALoneNodeIsNotCalledComplete(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2})
 	ask := func(logs string) {
 		const needsAnAnswer = 5

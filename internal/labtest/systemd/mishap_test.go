@@ -13,12 +13,14 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // In these rounds the newest data may not be the wanted data, and a stopped node may not stay stopped. A person gives
 // recover the default answers. Whatever recover makes of the state, no row may be gone afterwards.
 
 func TestUnderSystemdBeingWrongCostsNoData(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy)
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		stageMishap(t, product, drawMishap(seed)).play()
 	})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // In these rounds something else breaks while a step of the recovery runs. recover must say so soon, and whoever obeys
@@ -28,6 +29,7 @@ const (
 )
 
 func TestUnderSystemdASecondFaultIsNoticedAndCostsNoRow(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy)
 	faults := []secondFault{joinerLosesPower, memberLosesPower, othersLosePower, memberIsKilled, othersAreKilled}
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		random := rand.New(rand.NewPCG(seed, 175))

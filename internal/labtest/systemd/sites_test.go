@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // lostSite is how the first site loses all others, which have the majority.
@@ -27,6 +28,7 @@ type lostSite struct {
 }
 
 func TestUnderSystemdASiteIsLost(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy)
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		s := program.OneOf(r, lostSite{segments: []int{1, 1, 2, 2, 2}}, lostSite{segments: []int{1, 1, 1, 2, 2, 2, 3}},

@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 var sstTime = flag.Duration("sst", time.Minute, "about how long the SST of a slow round takes")
@@ -27,6 +28,7 @@ var (
 
 // A node needs an SST over a slow link. Clients write all the time, and lose their writes only if the person agrees.
 func TestUnderSystemdASlowSSTStopsNoWritesUnasked(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy)
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		random := rand.New(rand.NewPCG(seed, 122)) //nolint:gosec // it is to be repeated
 		method, powerCut := program.OneOf(random, "rsync", "mariabackup"), program.OneOf(random, true, false)

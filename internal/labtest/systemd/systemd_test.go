@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // These rounds take the power from hosts with a real systemd, while clients write on every node. A person then runs recover
@@ -25,6 +26,7 @@ import (
 var systemdLanes = flag.Int("lanes", 1, "how many labs with systemd share the rounds")
 
 func TestUnderSystemdWhoeverObeysGetsTheClusterBack(t *testing.T) {
+	tier.OnRequest(t, tier.Heavy)
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		story, traits := drawStory(seed), drawTraits(seed)
 		story.drawPerson(seed)

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/host/sudoers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func drawTraits(seed uint64) []systemd.Trait {
@@ -64,6 +65,7 @@ func obeyDoctor(t *testing.T, lab *systemd.Lab) {
 }
 
 func TestUnderSystemdOtherHostsKeepTheirHistoryAfterACrash(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	for _, traits := range [][]systemd.Trait{
 		{systemd.RedHat, systemd.OldSudo, systemd.German},
 		{systemd.BuiltInDataDir, systemd.SudoRS, systemd.Greets},
@@ -89,6 +91,7 @@ func TestUnderSystemdOtherHostsKeepTheirHistoryAfterACrash(t *testing.T) {
 }
 
 func TestUnderSystemdRedHatsUnitTakesANodeBackAfterABrokenSST(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t, systemd.RedHat)
 	obeyDoctor(t, b.lab)
 	b.on(b.hosts[2], `systemctl stop mariadb; cd /var/lib/mysql; rm -r mysql shop ib* aria* grastate.dat

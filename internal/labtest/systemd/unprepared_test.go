@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -210,6 +211,7 @@ on $first galera_new_cluster
 for h in db1 db2 db3; do on $h systemctl start mariadb; done`
 
 func TestUnderSystemdAPlainCrashTakesSixtyLines(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	firstWrite := func(repair func()) float64 {
 		b.crashAll()
@@ -256,6 +258,7 @@ func (b *blackout) colleague(name, line string) *program.Terminal {
 }
 
 func TestUnderSystemdEachSecretIsAskedForOnce(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	for _, h := range b.hosts {
 		b.on(h, `echo admin:for-sudo | chpasswd; echo 'admin ALL=(ALL) ALL' >/etc/sudoers.d/admin`)
@@ -282,6 +285,7 @@ sed -i 's/^[^ ]*/db1.shop,db2.shop/' known_hosts`)
 }
 
 func TestUnderSystemdAColleagueWaitsForARestartAndThenTakesItOver(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	const line = "rolling --drain 0 --settle 15s --ssh admin@"
 	alice, bob := b.colleague("alice", line+"db1.shop"), b.colleague("bob", line+"db2.shop")
@@ -304,6 +308,7 @@ func TestUnderSystemdAColleagueWaitsForARestartAndThenTakesItOver(t *testing.T) 
 }
 
 func TestUnderSystemdAColleagueKnowsWhoWasGivenUp(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	b := systemdCase(t)
 	b.story = deadHostStory(20, 0)
 	b.prepare()
@@ -337,6 +342,7 @@ func crashStory(how arrival, hosts ...int) blackoutStory {
 }
 
 func TestUnderSystemdPrintedCommandsMakeNoSecondCluster(t *testing.T) {
+	tier.Gate(t, tier.Heavy)
 	b := systemdCase(t)
 	for _, how := range []arrival{withAccount, onANode} {
 		b.play(crashStory(how, 0))
@@ -345,6 +351,7 @@ func TestUnderSystemdPrintedCommandsMakeNoSecondCluster(t *testing.T) {
 }
 
 func TestUnderSystemdTheEmergencyPageWorksAsPrinted(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := systemdCase(t)
 	for _, line := range program.PrintedCommands(t, "../../../docs/emergency.md") {
 		if !strings.Contains(line, "--ssh") {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // afterFullCrash returns hosts that are up again, and whose servers are not.
@@ -44,6 +45,7 @@ func (b *blackout) obeyUntil(so func(*obedient) bool) *obedient {
 }
 
 func TestUnderSystemdTheLocksOfAVanishedConsoleEndAfterItsStep(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := afterFullCrash(t)
 	const waits = "[Service]\nExecStartPre=/bin/sh -c 'until [ -e /run/go-on ]; do sleep 0.2; done'\nTimeoutStartSec=600"
 	for _, h := range b.hosts {
@@ -80,6 +82,7 @@ func TestUnderSystemdTheLocksOfAVanishedConsoleEndAfterItsStep(t *testing.T) {
 const heartbeatSpread = 6 * time.Second
 
 func TestUnderSystemdAFullDiskIsNamedAndItsNodeIsKept(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	b := afterFullCrash(t)
 	b.on(b.hosts[1], "mount -t tmpfs -o size=1m tmpfs /tmp && fallocate -l 1M /tmp/fill")
 	o := b.obeyUntil(func(o *obedient) bool { return wording.refused.MatchString(o.title()) })

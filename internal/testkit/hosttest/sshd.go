@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // Loopback is where the SSH server listens.
@@ -25,12 +27,10 @@ type SSHD struct {
 	Port string
 }
 
-// StartSSHD starts one that accepts the key id and is in known_hosts, or skips the test outside the lab.
+// StartSSHD starts one that accepts the key id and is in known_hosts.
 func StartSSHD(t *testing.T) *SSHD {
 	t.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" {
-		t.Skip("a real sshd is started with GALERATOP_LAB=1")
-	}
+	tier.Require(t)
 	program, err := exec.LookPath("/usr/sbin/sshd")
 	if err != nil {
 		t.Fatal("sshd is not installed, and GALERATOP_LAB is set")

@@ -4,9 +4,12 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestAFailedStartHoldsUpTheRecoveryOfARealCluster(t *testing.T) {
+	tier.Gate(t)
 	t.Parallel()
 	a := realCluster(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/ui/cli/walkthrough"
 )
 
@@ -32,6 +33,7 @@ var realHistories = []string{
 }
 
 func TestUnderSystemdHistoriesLeaveTheEvidenceOfTheSimulator(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	product := systemd.Build(t)
 	for _, text := range realHistories {
 		t.Run(text, func(t *testing.T) {

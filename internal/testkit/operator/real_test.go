@@ -19,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inventory"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // servers is a testbed of real servers. Nothing restarts them automatically.
@@ -35,7 +36,8 @@ const stopTimeout = 40 * time.Second
 
 func realCluster(t *testing.T) *servers {
 	t.Helper()
-	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "1"))
+	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "1"),
+		cluster.WithTimeouts(cluster.Short))
 	a := &servers{Cluster: c, gone: map[string]bool{}}
 	hosts := service.Of(c)
 	through := hosts.Way.Through
@@ -256,6 +258,7 @@ func write(ctx context.Context, n *cluster.Node, from int64) *writer {
 var realSeeds = []uint64{5, 6, 7, 8, 9}
 
 func TestFollowingTheRecoveryHealsARealCluster(t *testing.T) {
+	tier.Nightly(t, tier.Heavy)
 	t.Parallel()
 	seeds := realSeeds
 	if *seed != 0 {

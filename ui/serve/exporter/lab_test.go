@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 var must = cluster.Must
@@ -118,14 +119,13 @@ func (m *monitoring) lint(t *testing.T) {
 }
 
 func TestPrometheusRulesPassTheirTests(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") == "" {
-		t.Skip("needs promtool: set GALERATOP_LAB=1")
-	}
+	tier.Quick(t)
 	run(t, nil, "promtool", "check", "rules", alertsFile)
 	run(t, nil, "promtool", "test", "rules", alertTests)
 }
 
 func TestPrometheusAlertsOnARealSplitBrain(t *testing.T) {
+	tier.Nightly(t)
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"),
 		cluster.WithProvider("evs.suspect_timeout=PT8S;evs.inactive_timeout=PT15S"))
 	takeBackup(t, c.Node(1))

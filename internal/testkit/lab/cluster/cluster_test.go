@@ -12,6 +12,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 	"go.uber.org/goleak"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -25,9 +27,10 @@ var must = Must
 
 // TestLifecycle runs every operation on one cluster; a cluster per subtest would cost minutes.
 func TestLifecycle(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel() // most of the time is spent waiting for timeouts of the group
 	start := time.Now()
-	c := Start(t, 3)
+	c := Start(t, 3, WithTimeouts(Short))
 	t.Logf("3 nodes up in %v", time.Since(start).Round(10*time.Millisecond))
 	ctx := t.Context()
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
@@ -122,6 +125,7 @@ func TestLifecycle(t *testing.T) {
 
 // TestTwoClusters runs two at once, one of them with TLS.
 func TestTwoClusters(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel() // most of the time is spent waiting for timeouts of the group
 	plain := Start(t, 1, WithOption("wsrep_slave_threads", "3"), WithProvider("gcs.fc_limit=7"), WithPerformanceSchema())
 	secure := Start(t, 2, WithTLS(), WithNodeOption("db1", "wsrep_slave_threads", "2"))
@@ -176,6 +180,7 @@ func connect(t *testing.T, n *Node, user string, config *tls.Config) *sql.DB {
 
 // TestFailedStart shows that a server that cannot start says why, early.
 func TestFailedStart(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel() // most of the time is spent waiting for timeouts of the group
 	c := Start(t, 1)
 	n := c.Node(1)
@@ -192,7 +197,8 @@ func TestFailedStart(t *testing.T) {
 }
 
 func TestSetUpWaitsForEachMemberThatAnswers(t *testing.T) {
-	c, ctx := Start(t, 3), t.Context()
+	tier.Quick(t)
+	c, ctx := Start(t, 3, WithTimeouts(Short)), t.Context()
 	Must(t, c.Node(1).Exec(ctx, "CREATE DATABASE d", "CREATE TABLE d.t (i INT PRIMARY KEY)",
 		"INSERT INTO d.t SELECT seq FROM d.seq_1_to_100000"))
 	for _, n := range c.Nodes() {

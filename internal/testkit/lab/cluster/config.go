@@ -22,8 +22,7 @@ func (n *Node) writeGaleraConfig() error {
 		"gcache.size=16M",
 		fmt.Sprintf("gmcast.listen_addr=tcp://%s:%d", n.ip, groupPort),
 		fmt.Sprintf("ist.recv_addr=%s:%d", n.ip, istPort),
-		// The shortest that Galera accepts: a lost node is noticed in 3 to 6 seconds rather than 5 to 15.
-		"evs.suspect_timeout=PT3S", "evs.inactive_timeout=PT6S",
+		string(c.settings.timeouts),
 	}, c.settings.provider...)
 	if c.trust != nil {
 		provider = append(provider, trustOptions(n.groupPrefix()))

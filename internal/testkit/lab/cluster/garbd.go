@@ -40,7 +40,7 @@ func (c *Cluster) Garbd(ctx context.Context) (*Garbd, error) {
 	g.Log = filepath.Join(c.Dir, g.Name+".log")
 	c.mu.Unlock()
 
-	options := fmt.Sprintf("gmcast.listen_addr=tcp://%s:%d;evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S", ip, groupPort)
+	options := fmt.Sprintf("gmcast.listen_addr=tcp://%s:%d;%s", ip, groupPort, c.settings.timeouts)
 	if c.trust != nil {
 		prefix := filepath.Join(c.Dir, g.Name)
 		if err := c.trust.secure(prefix, g.Name, ip, c.software); err != nil {

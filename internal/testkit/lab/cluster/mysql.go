@@ -12,10 +12,6 @@ import (
 	"testing"
 )
 
-// withoutMySQL is an environment variable that skips the MySQL tests on a machine that cannot install it. Its value is
-// the reason.
-const withoutMySQL = "GALERATOP_LAB_WITHOUT_MYSQL"
-
 // mysqlAccounts mirrors the MariaDB accounts, as far as MySQL has the same privileges.
 var mysqlAccounts = []string{
 	"CREATE USER lab@'%' IDENTIFIED BY 'lab'",
@@ -32,9 +28,6 @@ var mysqlAccounts = []string{
 func StartMySQL(tb testing.TB, n int, opts ...Option) []*Node {
 	tb.Helper()
 	requireLab(tb)
-	if why := os.Getenv(withoutMySQL); why != "" {
-		tb.Skip("lab: there is no MySQL here: " + why)
-	}
 	ctx, cancel := context.WithTimeout(tb.Context(), maxWait)
 	defer cancel()
 	release := "sid"

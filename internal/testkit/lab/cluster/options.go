@@ -16,6 +16,7 @@ type settings struct {
 	server   []setting
 	node     map[string][]setting
 	provider []string
+	timeouts Timeouts
 	lifetime time.Duration
 	tls      bool
 
@@ -38,6 +39,7 @@ const errorsVariable = "GALERATOP_LAB_SQL_ERRORS"
 
 func newSettings(opts []Option) (settings, error) {
 	s := settings{node: map[string][]setting{}, releases: map[string]Release{}, lifetime: 30 * time.Minute}
+	s.timeouts = Long
 	if file := os.Getenv(errorsVariable); file != "" {
 		s.server = []setting{
 			{"plugin_load_add", "sql_errlog"},

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // ownerVariable makes the test binary own a cluster until it is killed.
@@ -35,6 +37,7 @@ func beOwner() {
 
 // TestKilledOwner kills the owner with SIGKILL and looks for what is left of the servers.
 func TestKilledOwner(t *testing.T) {
+	tier.Nightly(t)
 	t.Parallel() // most of the time is spent waiting for timeouts of the group
 	requireLab(t)
 	owner := exec.CommandContext(t.Context(), os.Args[0])

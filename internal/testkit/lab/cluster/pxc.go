@@ -13,8 +13,7 @@ import (
 
 const (
 	pxcProvider = "/usr/lib/galera3/libgalera_smm.so"
-	// pxcSSTPort differs from that of other clusters, since PXC's rsync listens on all addresses. For the same reason,
-	// each cluster of PXC needs a network namespace of its own, as .ci/long gives it.
+	// pxcSSTPort differs from that of other clusters, since PXC's rsync listens on all addresses.
 	pxcSSTPort = 14444
 )
 

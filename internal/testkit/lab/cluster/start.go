@@ -2,12 +2,13 @@ package cluster
 
 import (
 	"context"
-	"os"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // Start starts n nodes for a test and closes them in its cleanup, printing the tail of each error log if the test
-// failed. It skips the test unless GALERATOP_LAB is set. Three nodes take about ten seconds, so share a cluster between
+// failed. Three nodes take about ten seconds, so share a cluster between
 // subtests.
 //
 //	c := cluster.Start(t, 3)
@@ -40,12 +41,10 @@ func Start(tb testing.TB, n int, opts ...Option) *Cluster {
 	return c
 }
 
-// requireLab skips the test unless GALERATOP_LAB is set, and fails it if the software is missing.
+// requireLab fails a test that names no tier, or if the software is missing.
 func requireLab(tb testing.TB) {
 	tb.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" {
-		tb.Skip("lab: real servers are started with GALERATOP_LAB=1")
-	}
+	tier.Require(tb)
 	if err := Missing(); err != nil {
 		tb.Fatalf("lab: %v, and GALERATOP_LAB is set", err)
 	}

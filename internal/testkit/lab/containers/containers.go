@@ -18,6 +18,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // Image is the name of the image that the nodes run.
@@ -51,9 +52,7 @@ const network = "10.78.63."
 // prepare makes a cluster's storage and network, and no container yet.
 func prepare(t *testing.T) *Cluster {
 	t.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" || os.Geteuid() != 0 {
-		t.Skip("real containers need GALERATOP_LAB=1 and root")
-	}
+	tier.RequireRoot(t)
 	root := string(cluster.FindRelease(t, "trixie"))
 	dir, err := os.MkdirTemp("", "galeratop-pod-") //nolint:usetesting // the paths of sockets in it must be short
 	if err != nil {

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // lifetime ends a program whose test was killed.
@@ -21,8 +23,9 @@ const lifetime = 30 * time.Minute
 // Program returns the path that a variable of the environment has, and skips the test if there is none.
 func Program(tb testing.TB, variable string) string {
 	tb.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" || os.Getenv(variable) == "" {
-		tb.Skip("needs GALERATOP_LAB=1, and the path of the real program in " + variable)
+	tier.Require(tb)
+	if os.Getenv(variable) == "" {
+		tb.Skip("needs the path of the real program in " + variable)
 	}
 	return os.Getenv(variable)
 }

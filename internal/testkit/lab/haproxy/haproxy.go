@@ -17,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -75,12 +76,10 @@ func Published(tb testing.TB, page, writes, reads, serve string, nodes []string)
 	return blocks
 }
 
-// Start runs HAProxy with these sections after its own global and defaults, until the test ends. It needs GALERATOP_LAB.
+// Start runs HAProxy with these sections after its own global and defaults, until the test ends.
 func Start(tb testing.TB, name, sections string) *HAProxy {
 	tb.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" {
-		tb.Skip("needs a real HAProxy: set GALERATOP_LAB=1")
-	}
+	tier.Require(tb)
 	dir, err := os.MkdirTemp("", "haproxy") //nolint:usetesting // the path of a socket must be short
 	if err != nil {
 		tb.Fatal(err)

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 const (
@@ -41,12 +43,10 @@ type Cluster struct {
 }
 
 // Start returns a cluster whose servers are all Synced, and ends it with the test. It skips the test without
-// GALERATOP_LAB or root.
+// root.
 func Start(t testing.TB) *Cluster {
 	t.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" || os.Getuid() != 0 {
-		t.Skip("this needs GALERATOP_LAB=1 and root")
-	}
+	tier.RequireRoot(t)
 	dir, err := os.MkdirTemp("", "pacemaker-lab-") //nolint:usetesting // the users of the hosts must be able to enter it
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/safe"
 	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 const asProgram = "GALERATOP_TEST_RUN"
@@ -36,7 +37,7 @@ func Main(m *testing.M, main func() int) {
 	signal.Notify(signals, syscall.SIGHUP)
 	signal.Stop(signals)
 	flag.Parse()
-	if os.Getenv("GALERATOP_LAB") == "" { // real servers need the CPU
+	if !tier.Asked() { // real servers need the CPU
 		_ = flag.Set("test.parallel", "8")
 		debug.SetGCPercent(400) // simulations keep little of what they allocate
 	}

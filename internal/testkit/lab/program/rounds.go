@@ -30,5 +30,14 @@ func Seeds(t *testing.T, usual int) (seeds []uint64) {
 	return seeds
 }
 
+// SeedsOr returns the seeds that the flags ask for, or else fixed ones.
+func SeedsOr(t *testing.T, fixed ...uint64) []uint64 {
+	t.Helper()
+	if seeds := Seeds(t, 0); len(seeds) > 0 {
+		return seeds
+	}
+	return fixed
+}
+
 // OneOf draws one of the choices.
 func OneOf[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 // Product is a galeratop, and what its manual tells a person to set up.
@@ -17,12 +19,10 @@ type Product struct {
 }
 
 // Build returns the product of this checkout, or the one that GALERATOP_LAB_BINARY and GALERATOP_LAB_MANUAL name. It
-// skips the test without GALERATOP_LAB or root.
+// skips the test without root.
 func Build(tb testing.TB) *Product {
 	tb.Helper()
-	if os.Getenv("GALERATOP_LAB") == "" || os.Getuid() != 0 {
-		tb.Skip("this needs GALERATOP_LAB=1 and root")
-	}
+	tier.RequireRoot(tb)
 	checkout, err := output(exec.CommandContext(tb.Context(), "go", "list", "-m", "-f", "{{.Dir}}"))
 	if err != nil {
 		tb.Fatal(err)
