@@ -130,19 +130,5 @@ func (m *pageRunner) writes(ctx context.Context, n *cluster.Node, written chan<-
 // equal waits until all have the same rows.
 func (m *pageRunner) equal(nodes ...*cluster.Node) {
 	m.t.Helper()
-	sums := make([]string, len(nodes))
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(200 * time.Millisecond) {
-		same := true
-		for i, n := range nodes {
-			var name string
-			must(m.t, n.DB().QueryRowContext(m.ctx, "CHECKSUM TABLE shop.t").Scan(&name, &sums[i]))
-			same = same && sums[i] == sums[0]
-		}
-		if same {
-			return
-		}
-		if time.Now().After(end) {
-			m.t.Fatalf("rows differ: %v", sums)
-		}
-	}
+	cluster.AwaitSameRows(m.t, "shop.t", nodes...)
 }

@@ -1,7 +1,6 @@
 package collector
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -110,7 +109,7 @@ func mysqlFollows(t *testing.T, p *mysqlPair) {
 	ctx := timeoutContext(t, time.Minute)
 	must(t, p.replica.FollowMySQL(ctx, p.source))
 	must(t, p.source.Exec(ctx, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)", "INSERT INTO shop.t VALUES (1, 1), (2, 1), (3, 1)"))
-	p.arrives(ctx, t, 3)
+	p.replica.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 3)
 	w := watch(t, Options{Seeds: []string{p.replica.Address}, Driver: credentials("mon")})
 	w.within(8, "the source, found from its replica", func(s *model.Snapshot) bool {
 		return healthy(s) && len(s.Nodes) == 2 && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")
@@ -130,16 +129,6 @@ func mysqlLinkThreads(t *testing.T, p *mysqlPair) {
 	must(t, s.Ask(ctx, db.Processes, &sample, 50))
 	if slices.ContainsFunc(sample.Processes.Rows, func(p model.Process) bool { return p.User == "lab" }) {
 		t.Errorf("%+v", sample.Processes.Rows)
-	}
-}
-
-// arrives waits until the replica has a number of rows.
-func (p *mysqlPair) arrives(ctx context.Context, t *testing.T, rows int) {
-	t.Helper()
-	for got := -1; got != rows; time.Sleep(50 * time.Millisecond) {
-		if err := p.replica.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM shop.t").Scan(&got); ctx.Err() != nil {
-			t.Fatalf("the replica has %d rows, not %d: %v", got, rows, err)
-		}
 	}
 }
 

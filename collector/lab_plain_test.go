@@ -133,12 +133,12 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 	}{
 		{"a duplicate key", "it already has a row with that key", model.LevelCritical, func() {
 			must(t, c.Node(3).Exec(ctx, "INSERT INTO moved.t VALUES (1, 1)"))
-			waitCount(ctx, t, c.Node(2), 1, "SELECT COUNT(*) FROM moved.t WHERE id = 1")
+			c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id = 1", 1)
 			must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (1, 2)"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "DELETE FROM moved.t WHERE id = 1", "START SLAVE")) }},
 		{"a missing row", "it lacks a row that was changed", model.LevelCritical, func() {
 			must(t, c.Node(3).Exec(ctx, "DELETE FROM moved.t WHERE id = 1"))
-			waitCount(ctx, t, c.Node(2), 0, "SELECT COUNT(*) FROM moved.t WHERE id = 1")
+			c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id = 1", 0)
 			must(t, source.Exec(ctx, "UPDATE moved.t SET v = 3 WHERE id = 1"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "INSERT INTO moved.t VALUES (1, 2)", "START SLAVE")) }},
 		{"a conflict with another member", "applies nothing", model.LevelWarning, func() { abortApplier(ctx, t, c, source) }, func() { must(t, c.Node(2).Exec(ctx, "START SLAVE")) }},
@@ -164,26 +164,18 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// waitCount polls a query until it returns want. InnoDB serves a cached INNODB_TRX if it is reread within 100 ms.
-func waitCount(ctx context.Context, t *testing.T, n *cluster.Node, want int, query string) {
-	t.Helper()
-	for rows := -1; rows != want; time.Sleep(150 * time.Millisecond) {
-		must(t, n.DB().QueryRowContext(ctx, query).Scan(&rows))
-	}
-}
-
 // abortApplier writes a row on one member that the link's applier on another has changed but not committed. The applier
 // loses and stops without an error.
 func abortApplier(ctx context.Context, t *testing.T, c *cluster.Cluster, source *cluster.Node) {
 	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (7, 0), (8, 0)"))
-	waitCount(ctx, t, c.Node(3), 2, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)")
+	c.Node(3).AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)", 2)
 	holder, err := c.Node(2).DB().BeginTx(ctx, nil)
 	must(t, err)
 	defer func() { _ = holder.Rollback() }()
 	_, err = holder.ExecContext(ctx, "SELECT * FROM moved.t WHERE id = 8 FOR UPDATE")
 	must(t, err)
 	must(t, source.Exec(ctx, "UPDATE moved.t SET v = v + 1 WHERE id IN (7, 8) ORDER BY id"))
-	waitCount(ctx, t, c.Node(2), 1, "SELECT COUNT(*) FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'")
+	c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'", 1)
 	must(t, c.Node(3).Exec(ctx, "UPDATE moved.t SET v = 100 WHERE id = 7"))
-	waitCount(ctx, t, c.Node(2), 0, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Slave_SQL'")
+	c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Slave_SQL'", 0)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/tier"
 	"github.com/galeratop/galeratop/model"
@@ -33,8 +34,8 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	host, port, _ := strings.Cut(source.Address, ":")
 	must(t, replica.Exec(ctx, fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%s, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1", host, port), "START SLAVE"))
 	must(t, source.Exec(ctx, "CREATE DATABASE moved", "CREATE TABLE moved.t (id INT PRIMARY KEY, v INT)", "INSERT INTO moved.t VALUES (1, 1)"))
-	waitCount(ctx, t, replica, 1, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'moved'")
-	waitCount(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t")
+	replica.AwaitCount(t, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'moved'", 1)
+	replica.AwaitCount(t, "SELECT COUNT(*) FROM moved.t", 1)
 
 	options := Options{Seeds: []string{source.Address, replica.Address}, Driver: credentials("mon")}
 	w := watch(t, options)
@@ -63,7 +64,7 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 			}))
 		})
 		must(t, replica.Exec(ctx, "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM moved.t WHERE id = "+id, "START SLAVE"))
-		waitCount(ctx, t, replica, 1, "SELECT COUNT(*) FROM moved.t WHERE id = "+id)
+		replica.AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id = "+id, 1)
 	}
 
 	must(t, replica.Exec(ctx, "INSERT INTO moved.t VALUES (100, 1)"))
@@ -74,11 +75,12 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	// This write gets the same number as the replica's own.
 	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (2, 1)", "FLUSH BINARY LOGS"))
 	// The server keeps a log as long as somebody reads it, or a crash would need it.
-	for oldest := "binlog.000001"; oldest == "binlog.000001"; time.Sleep(100 * time.Millisecond) {
-		var size int
+	testkit.Await(t, "the purge", func() bool {
+		var oldest string
 		must(t, source.Exec(ctx, "PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY"))
-		must(t, source.DB().QueryRowContext(ctx, "SHOW BINARY LOGS").Scan(&oldest, &size))
-	}
+		must(t, source.DB().QueryRowContext(ctx, "SHOW BINARY LOGS").Scan(&oldest, new(int)))
+		return oldest != "binlog.000001"
+	})
 	watch(t, options).within(8, "purged logs that a stopped replica needs", found("logs-purged"))
 	must(t, replica.Exec(ctx, "START SLAVE"))
 	broken := func(s *model.Snapshot) bool {

@@ -26,6 +26,7 @@ import (
 	"github.com/galeratop/galeratop/collector/source"
 	"github.com/galeratop/galeratop/collector/splitbrain"
 	"github.com/galeratop/galeratop/internal/demo"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -187,12 +188,9 @@ func (s *labScreen) showsWithin(limit time.Duration, texts ...string) *labScreen
 func (s *labScreen) knows(node, variable, value string) {
 	s.t.Helper()
 	has := func(n *model.Node) bool { return n.Name == node && n.Setting(variable) == value }
-	for end := time.Now().Add(30 * time.Second); !slices.ContainsFunc(s.runner.Latest().Nodes, has); {
-		if time.Now().After(end) {
-			s.t.Fatalf("timed out waiting for %s = %s on %s", variable, value, node)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	testkit.Await(s.t, variable+" = "+value+" on "+node, func() bool {
+		return slices.ContainsFunc(s.runner.Latest().Nodes, has)
+	})
 }
 
 // Press presses keys, by name or as typed text.

@@ -1,12 +1,10 @@
 package nodes
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -30,16 +28,7 @@ func (m *mysqlTrio) do(n *cluster.Node, statements ...string) {
 // waitEqual waits until all the servers have the same rows in a table.
 func (m *mysqlTrio) waitEqual(table string, servers ...*cluster.Node) {
 	m.Helper()
-	ctx, cancel := context.WithTimeout(m.Context(), 30*time.Second)
-	defer cancel()
-	for sums := map[string]bool{}; len(sums) != 1; time.Sleep(100 * time.Millisecond) {
-		clear(sums)
-		for _, n := range servers {
-			var name, sum string
-			actiontest.Must(m.T, n.DB().QueryRowContext(ctx, "CHECKSUM TABLE "+table).Scan(&name, &sum))
-			sums[sum] = true
-		}
-	}
+	cluster.AwaitSameRows(m.T, table, servers...)
 }
 
 // run runs an action as soon as it is allowed.

@@ -135,16 +135,8 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 		do(n, fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%s, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1", host, port), "START SLAVE")
 	}
 	do(source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)", "INSERT INTO shop.t VALUES (1), (2), (3)")
-	counted := func(n *cluster.Node, want int) {
-		t.Helper()
-		for rows := -1; rows != want; time.Sleep(100 * time.Millisecond) {
-			if err := n.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM shop.t").Scan(&rows); err != nil && ctx.Err() != nil {
-				t.Fatalf("%s has %d rows, not %d", n.Name, rows, want)
-			}
-		}
-	}
-	counted(heir, 3)
-	counted(replica, 3)
+	heir.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 3)
+	replica.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 3)
 	source.Crash()
 	x := actiontest.OpenConsole(t, []string{heir.Address, replica.Address}, actiontest.LabUser("lab"), actions.Session{})
 	for {
@@ -160,5 +152,5 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	do(heir, "INSERT INTO shop.t VALUES (4)")
-	counted(replica, 4)
+	replica.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 4)
 }

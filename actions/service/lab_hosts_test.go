@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -31,17 +32,13 @@ func order(c *actiontest.Console, node, id string) actions.HostOrder {
 func allowed(c *actiontest.Console, node, id string) *actions.Plan {
 	c.T.Helper()
 	var p *actions.Plan
-	limit := time.Now().Add(40 * time.Second)
-	for {
-		o := order(c, node, id)
-		if p = Plan(c.Latest(), c.Options.Session, o); p.Refusal() == "" {
-			return p
-		}
-		if time.Now().After(limit) {
-			c.T.Fatalf("%s of %s is refused: %s\n%s", id, node, p.Refusal(), actiontest.SnapshotText(c.Latest()))
-		}
-		time.Sleep(200 * time.Millisecond)
+	if !testkit.Eventually(func() bool {
+		p = Plan(c.Latest(), c.Options.Session, order(c, node, id))
+		return p.Refusal() == ""
+	}) {
+		c.T.Fatalf("%s of %s is refused: %s\n%s", id, node, p.Refusal(), actiontest.SnapshotText(c.Latest()))
 	}
+	return p
 }
 
 // mustRun runs an operation and requires verified success.

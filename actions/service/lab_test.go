@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/tier"
@@ -61,12 +62,12 @@ func predicts(c *actiontest.Console, p *actions.Plan, text string) {
 func refuses(c *actiontest.Console, node, id, reason string) {
 	c.T.Helper()
 	var got *actions.Plan
-	for limit := time.Now().Add(20 * time.Second); time.Now().Before(limit); time.Sleep(200 * time.Millisecond) {
-		if got = Plan(c.Latest(), c.Options.Session, order(c, node, id)); actiontest.RefusedFor(got, reason) {
-			return
-		}
+	if !testkit.Eventually(func() bool {
+		got = Plan(c.Latest(), c.Options.Session, order(c, node, id))
+		return actiontest.RefusedFor(got, reason)
+	}) {
+		c.T.Errorf("%s of %s is refused with %q, want %q", id, node, actiontest.RefusalText(got), reason)
 	}
-	c.T.Errorf("%s of %s is refused with %q, want %q", id, node, actiontest.RefusalText(got), reason)
 }
 
 // ownServers checks the lab's isolation: other servers starting and stopping would make a node's process state unknown
@@ -262,11 +263,7 @@ func TestAJoinStopsWaitingWhenItsRealDonorsDie(t *testing.T) {
 	mustRun(console, "db3", Stop, "stopped at seqno")
 	awaitDown(console, "db3")
 	run := console.Start(t.Context(), allowed(console, "db3", Start))
-	for end := time.Now().Add(time.Minute); !c.Node(3).Running(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("db3 is not started")
-		}
-	}
+	testkit.Await(t, "the start of db3", c.Node(3).Running)
 	c.Node(1).Crash()
 	c.Node(2).Crash()
 	// Left alone, the joiner would give up after pc.wait_prim_timeout, and the step would have failed.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/collector/host/transport"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/tier"
@@ -319,10 +320,8 @@ func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
 			t.Cleanup(func() { _ = conn.Close() })
 		}
 		wanted := func(q model.Queue) bool { return reflect.DeepEqual(q, want) }
-		for end := time.Now().Add(20 * time.Second); !slices.ContainsFunc(mustRead(t, c).Found.Queues, wanted); {
-			if time.Sleep(100 * time.Millisecond); time.Now().After(end) {
-				t.Fatalf("%s: got %+v, want %+v", option, mustRead(t, c).Found.Queues, want)
-			}
+		if !testkit.Eventually(func() bool { return slices.ContainsFunc(mustRead(t, c).Found.Queues, wanted) }) {
+			t.Fatalf("%s: got %+v, want %+v", option, mustRead(t, c).Found.Queues, want)
 		}
 	}
 }

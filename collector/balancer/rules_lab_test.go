@@ -312,11 +312,9 @@ func reachesPeers(t *testing.T, n *cluster.Node) {
 	rule := s.ruleFor(search)
 	awaitSaved := func(want int) {
 		t.Helper()
-		for end := time.Now().Add(time.Minute); len(peer.Rows("disk.mysql_query_rules WHERE rule_id < 0")) != want; {
-			if time.Sleep(200 * time.Millisecond); time.Now().After(end) {
-				t.Fatalf("the peer has not saved %d rules of ours", want)
-			}
-		}
+		testkit.AwaitValue(t, "our rules that the peer has saved", want, func() int {
+			return len(peer.Rows("disk.mysql_query_rules WHERE rule_id < 0"))
+		})
 	}
 	const nextEpoch = 2 * time.Second // peers compare the second in which they have loaded something
 	time.Sleep(nextEpoch)

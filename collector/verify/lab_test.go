@@ -68,12 +68,8 @@ func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
 	if err := errors.Join(c.Node(1).Exec(ctx, statements...), c.Node(3).WaitSynced(ctx)); err != nil {
 		t.Fatal(err)
 	}
-	for tables := 0; tables < 6; time.Sleep(200 * time.Millisecond) { // the view is created last
-		row := replica.DB().QueryRowContext(ctx, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'data'")
-		if err := row.Scan(&tables); err != nil {
-			t.Fatal(err)
-		}
-	}
+	// The view is created last.
+	replica.AwaitCount(t, "SELECT COUNT(*) >= 6 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'data'", 1)
 	if err := errors.Join(c.Node(3).Exec(ctx, planted...), replica.Exec(ctx, "DELETE FROM data.same LIMIT 1")); err != nil {
 		t.Fatal(err)
 	}

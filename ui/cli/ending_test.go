@@ -9,7 +9,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -70,9 +69,7 @@ func TestAnActionGetsItsEndHoweverTheConsoleEnds(t *testing.T) {
 			t.Run(action+" "+how, func(t *testing.T) {
 				c := openDemo(t)
 				c.confirm(action)
-				for limit := time.Now().Add(time.Minute); c.logged("intent") == 0 && time.Now().Before(limit); {
-					time.Sleep(20 * time.Millisecond)
-				}
+				testkit.Await(t, "the intent", func() bool { return c.logged("intent") > 0 })
 				end(c)
 				code, restored := c.Exit()
 				if c.logged("intent") != 1 || c.logged("end") != 1 || (how != "hangup" && !restored) {

@@ -6,7 +6,8 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"testing"
-	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit"
 )
 
 func TestOnlyWhatIsScannedEarnsRoomForGarbage(t *testing.T) {
@@ -40,13 +41,11 @@ func TestThePaceFollowsTheHeap(t *testing.T) {
 	await := func(want uint64) {
 		t.Helper()
 		read := []metrics.Sample{{Name: "/gc/gogc:percent"}}
-		for begin := time.Now(); time.Since(begin) < time.Minute; time.Sleep(time.Millisecond) {
+		testkit.AwaitValue(t, "the percentage", want, func() uint64 {
 			runtime.GC()
-			if metrics.Read(read); read[0].Value.Uint64() == want {
-				return
-			}
-		}
-		t.Fatalf("%d %%, want %d", read[0].Value.Uint64(), want)
+			metrics.Read(read)
+			return read[0].Value.Uint64()
+		})
 	}
 	PaceHeap()
 	past := make([]byte, 300<<20)

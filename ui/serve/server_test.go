@@ -104,10 +104,8 @@ func (r *running) ask(port int, request string) string {
 
 func (r *running) eventually(what string, holds func() bool) {
 	r.t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.t.Fatalf("waited in vain for %s; the log:\n%s", what, r.logged())
-		}
+	if !testkit.Eventually(holds) {
+		r.t.Fatalf("waited in vain for %s; the log:\n%s", what, r.logged())
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
@@ -251,9 +252,7 @@ func (r *routine) blip() {
 	must(r.T, n.Hang())
 	time.Sleep(10 * time.Second)
 	must(r.T, n.Resume())
-	for end := time.Now().Add(time.Minute); !r.hasLatestView(r.Context(), n) && time.Now().Before(end); {
-		time.Sleep(200 * time.Millisecond) // until then, it says Synced
-	}
+	testkit.Await(r, "its return", func() bool { return r.hasLatestView(r.Context(), n) }) // till then, it says Synced
 	must(r.T, n.WaitSynced(r.Context()))
 }
 

@@ -21,6 +21,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/balancer"
 	"github.com/galeratop/galeratop/internal/labtest"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
@@ -284,15 +285,10 @@ func (l *frontLab) await(lb int, server string, wanted func(model.Backend) bool)
 	l.Helper()
 	client := balancer.New(l.lb[lb].Settings())
 	defer client.Close()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		reading, err := client.Read(l.Context())
-		if slices.ContainsFunc(reading.Backends, func(b model.Backend) bool { return b.Name == server && wanted(b) }) {
-			return
-		}
-		if time.Now().After(end) {
-			l.Fatalf("%s at %s: %+v, %v", server, l.lb[lb].Name, reading, err)
-		}
-	}
+	testkit.Await(l, server+" to change at "+l.lb[lb].Name, func() bool {
+		reading, _ := client.Read(l.Context())
+		return slices.ContainsFunc(reading.Backends, func(b model.Backend) bool { return b.Name == server && wanted(b) })
+	})
 }
 
 func (l *frontLab) awaitState(server string, state model.BackendState) {

@@ -22,7 +22,6 @@ func (s *shop) takeRemedy(t *testing.T, console *program.Console, verdict string
 	console.Press("a")
 	console.Shows(`Run this\?|` + typeName.String())
 	t.Log(console.Text())
-	time.Sleep(time.Second) // keys that come at once are not taken for a confirmation
 	keys := "y"
 	if word := typeName.FindStringSubmatch(console.Text()); word != nil {
 		keys = word[1] + "\r"

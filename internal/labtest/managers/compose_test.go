@@ -3,7 +3,6 @@ package managers
 import (
 	"context"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/internal/labtest"
 	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/tier"
@@ -65,14 +65,9 @@ func composed(t *testing.T, maker containers.Maker) {
 
 func (l *containerLab) noHelperIsLeft() {
 	l.t.Helper()
-	var names []string
-	for limit := time.Now().Add(20 * time.Second); time.Now().Before(limit); time.Sleep(time.Second) {
-		names = slices.Sorted(strings.FieldsSeq(l.Run("ps", "--all", "--format={{.Names}}")))
-		if len(names) == len(l.Nodes) {
-			return
-		}
-	}
-	l.t.Errorf("these containers are there: %q", names)
+	testkit.AwaitValue(l.t, "containers", len(l.Nodes), func() int {
+		return len(strings.Fields(l.Run("ps", "--all", "--format={{.Names}}")))
+	})
 }
 
 func (l *containerLab) rollUnderLoad() {

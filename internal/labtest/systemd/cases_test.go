@@ -3,13 +3,11 @@
 package systemd
 
 import (
-	"io"
 	"regexp"
 	"testing"
 	"time"
 
-	"charm.land/cvt"
-
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
@@ -83,28 +81,16 @@ func TestUnderSystemdANodeThatTheConsoleStartsKeepsItsHost(t *testing.T) {
 	b.story.known = true
 	b.prepare()
 	b.on(b.hosts[1], "systemctl stop mariadb")
-	term, screen, shown := b.open(systemd.Cluster), cvt.NewSafeEmulator(screenWidth, screenHeight), 0
-	go func() { _, _ = io.Copy(io.Discard, screen) }() // its answers to queries
-	t.Cleanup(func() { _ = screen.Close() })
+	console := program.OnScreen(t, b.lab.Command(t.Context(), "galeratop", systemd.Cluster))
 	press := func(keys string, awaited *regexp.Regexp) {
 		t.Helper()
-		time.Sleep(2 * time.Second) // the console ignores a key that comes before its screen can be read
-		_, err := term.Screen.WriteString(keys)
-		must(t, err)
-		appeared := b.within(2*time.Minute, func() bool {
-			text := term.Text()
-			_, _ = screen.Write([]byte(text[shown:]))
-			shown = len(text)
-			return awaited.MatchString(screen.String())
-		})
-		if !appeared {
-			t.Fatalf("after %q, nothing matches %s:\n%s", keys, awaited, screen.String())
-		}
+		console.Press(keys)
+		console.Shows(awaited.String())
 	}
 	keepsHost := func() {
 		t.Helper()
-		if wording.lostItsAddress.MatchString(screen.String()) {
-			t.Errorf("db2 has lost its host:\n%s", screen.String())
+		if wording.lostItsAddress.MatchString(console.Text()) {
+			t.Errorf("db2 has lost its host:\n%s", console.Text())
 		}
 	}
 	press("", wording.down)
@@ -114,9 +100,7 @@ func TestUnderSystemdANodeThatTheConsoleStartsKeepsItsHost(t *testing.T) {
 	if !b.within(time.Minute, b.whole) {
 		t.Fatal("db2 did not start")
 	}
-	_, err := term.Screen.WriteString("\x1b")
-	must(t, err)
-	time.Sleep(3 * time.Second) // for the console to discover the members anew
+	press("\x1b", regexp.MustCompile("3 of 3 nodes Synced"))
 	press(":rolling restart\r", wording.plan)
 	keepsHost()
 }

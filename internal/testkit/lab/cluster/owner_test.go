@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit"
 	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
@@ -58,13 +59,7 @@ func TestKilledOwner(t *testing.T) {
 	}
 	must(t, owner.Process.Kill())
 	_ = owner.Wait()
-	deadline := time.Now().Add(10 * time.Second)
-	for _, err := os.Stat(dir); !os.IsNotExist(err); _, err = os.Stat(dir) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s is still there", filepath.Base(dir))
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	testkit.Await(t, "the removal of "+dir, func() bool { _, err := os.Stat(dir); return os.IsNotExist(err) })
 	for _, pid := range pids {
 		if left := sessionMembers(pid); len(left) > 0 {
 			t.Errorf("processes %v survived", left)

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/galeratop/galeratop/internal/testkit"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
 // Console is a program on an emulated screen of 160x50.
@@ -68,11 +69,12 @@ func (c *Console) Shows(pattern string) {
 	}
 }
 
-// Press types each text after a pause: a dialog ignores a key that comes before it can be read.
+// Press types each text after the time for which a prompt ignores keys. That began before the prompt was drawn, so a key
+// after Shows always counts.
 func (c *Console) Press(texts ...string) {
 	c.tb.Helper()
 	for _, text := range texts {
-		time.Sleep(600 * time.Millisecond)
+		time.Sleep(console.ConfirmDelay + 100*time.Millisecond)
 		_, err := c.Pty.WriteString(text)
 		Must(c.tb, err)
 	}
