@@ -14,7 +14,7 @@ test: ## nothing but Go is needed
 	go test ./...
 
 lab: ## the tests on real servers, which have to be installed
-	GALERATOP_LAB=1 go test ./...
+	go run ./internal/testkit/tier/run Quick Gate
 
 ci: ## all that has to pass before a change lands
 	.ci/run
