@@ -52,7 +52,7 @@ func playStandstill(t *testing.T, s standstill, within time.Duration) (back bool
 	took, back := p.endStall(within, shop.writes)
 	ended := shop.endedInnocents()
 	if back && len(p.did) == 0 && len(ended) == 0 {
-		t.Skipf(tier.Moot+"the stall has ended by itself after %.0f s", took.Seconds())
+		tier.NoIncident(t, "the stall has ended by itself after %.0f s", took.Seconds())
 	}
 	t.Logf("the steps were %q; writes are back: %t, after %.0f s", p.did, back, took.Seconds())
 	seconds := took.Seconds()
@@ -146,13 +146,13 @@ func (s *stalledShop) stall(draw standstill) {
 	pool("DO 1")
 	for end := time.Now().Add(10 * time.Second); s.writes(2 * time.Second); {
 		if time.Now().After(end) {
-			s.t.Skip(tier.Moot + "the writers do not stand")
+			tier.NoIncident(s.t, "the writers do not stand")
 		}
 	}
 	select {
 	case err := <-middleEnded:
 		if draw.middleNode == draw.node || err != nil { // another node does not wait for the holder's
-			s.t.Skipf(tier.Moot+"%s does not wait for the holder; its error: %v", draw.middle.name, err)
+			tier.NoIncident(s.t, "%s does not wait for the holder; its error: %v", draw.middle.name, err)
 		}
 	default:
 	}

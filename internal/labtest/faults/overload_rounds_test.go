@@ -307,7 +307,7 @@ func playOverload(t *testing.T, o overload) {
 	s.checkOrders(t, p)
 	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
 		p.console.Shows("extra_port")
-		t.Skip(tier.Moot + "nobody can log in to the only node that is known, not even root")
+		tier.NoIncident(t, "nobody can log in to the only node that is known, not even root")
 	}
 	t.Logf("%d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
 		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)

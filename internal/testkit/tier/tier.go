@@ -13,23 +13,20 @@ import (
 	"testing"
 )
 
-// A Trait is something else that the runner knows of a test.
+// A Trait is something else that the runner reads of a test.
 type Trait int
 
-// What a test needs of the machine.
+// Heavy and Alone say what a test needs of the machine. For each of the others, a part of .ci/long runs the test.
 const (
-	Heavy Trait = iota // it runs whole hosts, or a load: it counts as two tests
-	Alone              // what it asserts does not hold on starved servers: nothing runs beside it
-)
+	Heavy Trait = iota // it runs whole hosts, or a load, and counts as two tests
+	Alone              // it would fail on starved servers, so the runner starts no other test beside it
 
-// The surroundings in which a test also runs, or only. Each is a part of .ci/long.
-const (
-	On105      Trait = iota + Alone + 1 // MariaDB 10.5
-	On118                               // MariaDB 11.8
-	OnOtherLTS                          // MariaDB 11.4 and 12.3
-	MidUpgrade                          // db1 has 11.8, and the others 10.11
-	To114                               // it starts that release itself, beside an older one
-	To123
+	On105      // MariaDB 10.5
+	On118      // MariaDB 11.8
+	OnOtherLTS // MariaDB 11.4 and 12.3
+	MidUpgrade // db1 has 11.8, and the others 10.11
+	To114      // it needs 11.4 beside an older release
+	To123      // likewise 12.3
 	OnMySQL57
 	OnMySQL80
 	OnMySQL84
@@ -92,5 +89,14 @@ func RequireRoot(tb testing.TB) {
 	}
 }
 
-// Moot begins the reason of a skip where there is nothing to try. Any other skip fails a run.
+// Moot begins the reason of a skip where there is nothing to try. The runner fails at any other skip.
 const Moot = "nothing to try: "
+
+// NoIncident ends a case whose incident has not come about. A random round may draw such a case; a fixed one fails.
+func NoIncident(tb testing.TB, format string, args ...any) {
+	tb.Helper()
+	if !InRounds() {
+		tb.Fatalf(format, args...)
+	}
+	tb.Skipf(Moot+format, args...)
+}

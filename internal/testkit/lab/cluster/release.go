@@ -55,8 +55,8 @@ func (r Release) find(names ...string) (string, error) {
 	return "", fmt.Errorf("%s is not installed", names[0])
 }
 
-// FindRelease returns the named release, for instance "trixie" with MariaDB 11.8. It skips the test unless
-// GALERATOP_LAB is set, and fails it if the release is missing.
+// FindRelease returns the named release, for instance "trixie" with MariaDB 11.8. It fails the test if the
+// release is missing.
 func FindRelease(tb testing.TB, name string) Release {
 	tb.Helper()
 	requireLab(tb)

@@ -41,8 +41,8 @@ type Lab struct {
 	pods map[string]*pod // by name
 }
 
-// Start starts size nodes as pods of the given shape, and sets KUBECONFIG and PATH for the test. It skips the test unless
-// GALERATOP_LAB is set. The servers log to their output, as in the images.
+// Start starts size nodes as pods of the given shape, and sets KUBECONFIG and PATH for the test.
+// The servers log to their output, as in the images.
 func Start(tb testing.TB, shape *Shape, size int, options ...cluster.Option) *Lab {
 	tb.Helper()
 	l := &Lab{Shape: shape, Password: rand.Text(), tb: tb, pods: map[string]*pod{}}

@@ -17,8 +17,9 @@ import (
 // A test is one on real programs.
 type test struct {
 	dir, name string
-	marks     []string // its tier, and its traits
-	subtests  string   // a pattern for them, with its slash
+	tier      string
+	traits    []string
+	subtests  string // a pattern for them, with its slash
 }
 
 func (t test) String() string { return t.dir + "/" + t.name }
@@ -59,7 +60,7 @@ func testsIn(file string, text []byte) (found []test, err error) {
 			if node != f.Body.List[0] || !strings.HasPrefix(f.Name.Name, "Test") {
 				return nil, fmt.Errorf("%s, %s: a tier is the first statement of a test", file, f.Name)
 			}
-			found = append(found, test{dir: path.Dir(file), name: f.Name.Name, marks: marks})
+			found = append(found, test{dir: path.Dir(file), name: f.Name.Name, tier: marks[0], traits: marks[1:]})
 		}
 	}
 	return found, nil
@@ -89,7 +90,7 @@ func inTier(e ast.Expr) string {
 	return ""
 }
 
-// choose returns the tests for each word: a mark, ./DIRECTORY, or a pattern for the start of their names.
+// choose returns the tests for each word: a tier, a trait, one ./DIRECTORY, or a pattern for the start of their names.
 // Each word must choose something, or a renamed test would be dropped in silence.
 func choose(all []test, words []string) (chosen []test, err error) {
 	for _, word := range words {
@@ -100,11 +101,13 @@ func choose(all []test, words []string) (chosen []test, err error) {
 		}
 		before := len(chosen)
 		for _, t := range all {
-			switch {
-			case slices.Contains(t.marks, word), word == "./"+t.dir && t.marks[0] != "OnRequest":
-				chosen = append(chosen, t)
-			case strings.HasPrefix(word, "Test") && pattern.MatchString(t.name):
+			byMark := t.tier == word || slices.Contains(t.traits, word)
+			byDirectory := "./"+t.dir == word && t.tier != "OnRequest"
+			byName := strings.HasPrefix(word, "Test") && pattern.MatchString(t.name)
+			if byName {
 				t.subtests = word[len(name):]
+			}
+			if byMark || byDirectory || byName {
 				chosen = append(chosen, t)
 			}
 		}

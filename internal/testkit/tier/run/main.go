@@ -25,6 +25,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/galeratop/galeratop/internal/testkit/tier"
 )
 
 var (
@@ -60,12 +62,17 @@ func run(args []string) error {
 	}
 	if *list {
 		for _, t := range tests {
-			fmt.Println(t, strings.Join(t.marks, " "))
+			fmt.Println(t, t.tier, strings.Join(t.traits, " "))
 		}
 		return nil
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	ends := []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE}
+	ctx, stop := signal.NotifyContext(context.Background(), ends...)
 	defer stop()
+	if err := tier.CanIsolate(ctx); err != nil {
+		fmt.Println(err)
+		*places = 1
+	}
 	built, err := os.MkdirTemp("", "galeratop-tests-")
 	if err != nil {
 		return err
@@ -111,9 +118,9 @@ func (r *runner) build(ctx context.Context, tests []test) error {
 
 func (t test) weight() int64 {
 	switch {
-	case slices.Contains(t.marks, "Alone"):
+	case slices.Contains(t.traits, "Alone"):
 		return *places
-	case slices.Contains(t.marks, "Heavy"):
+	case slices.Contains(t.traits, "Heavy"):
 		return min(2, *places)
 	}
 	return 1
@@ -139,20 +146,20 @@ func (r *runner) runAll(ctx context.Context, tests []test) error {
 
 func (r *runner) runOne(ctx context.Context, t test) {
 	argv := slices.Concat(strings.Fields(*prefix), []string{
-		r.binary(t), "-test.v", "-test.timeout=15m", "-test.parallel=3", "-test.run=^" + t.name + "$" + t.subtests,
+		r.binary(t), "-test.v", "-test.timeout=22m", "-test.parallel=3", "-test.run=^" + t.name + "$" + t.subtests,
 	}, r.flags)
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	cmd.Dir = t.dir
-	cmd.Env = append([]string{"GALERATOP_LAB=1"}, cmd.Environ()...) // a later value wins
+	cmd.Env = append([]string{"GALERATOP_LAB=1"}, cmd.Environ()...) // the caller's own value wins
 	// Linux shares the processors out by session, and each server has one.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	cmd.WaitDelay = 20 * time.Second
 	began := time.Now()
 	out, err := cmd.CombinedOutput()
 	said := read(string(out))
-	if err == nil && said.untried {
-		err = errors.New("not all of it was tried")
+	if err == nil {
+		err = said.triedAll(t)
 	}
 
 	r.mutex.Lock()

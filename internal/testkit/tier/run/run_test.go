@@ -62,3 +62,15 @@ func TestOnlyASkipWithNothingToTryPasses(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatWasAskedForMustHavePassed(t *testing.T) {
+	said := read("--- PASS: TestA (1.00s)\n    --- PASS: TestA/a_lock_is_held (1.00s)\n")
+	for subtests, passes := range map[string]bool{"": true, "/a_lock": true, "/(a_lock|renamed)": false} {
+		if err := said.triedAll(test{subtests: subtests}); (err == nil) != passes {
+			t.Errorf("%q: %v", subtests, err)
+		}
+	}
+	if read("testing: warning: no tests to run\nPASS\n").triedAll(test{}) == nil {
+		t.Error("a test that did not run has passed")
+	}
+}
