@@ -39,7 +39,7 @@ func runHelp(help *cobra.Command, args []string) error {
 	c, rest, err := help.Root().Find(args)
 	isCommand := err == nil && (c.HasParent() || len(rest) == 0)
 	// Neither "writes hang" nor "check disk space" is about the command that it begins with, but "check db1" is.
-	isQuestion := len(rest) > 1 || (len(rest) == 1 && !strings.ContainsAny(rest[0], "0123456789.:/-"))
+	isQuestion := len(rest) > 1 || (len(rest) == 1 && !looksLikeHost(rest[0]))
 	if isCommand && !isQuestion {
 		c.InitDefaultVersionFlag()
 		return c.Help()
@@ -59,6 +59,8 @@ func runHelp(help *cobra.Command, args []string) error {
 	}
 	return writePaged(help.Context(), out, page)
 }
+
+func looksLikeHost(word string) bool { return strings.ContainsAny(word, "0123456789.:/-") }
 
 // lookUp answers words that name no page: a line of an error log, an id, a symptom or a question.
 func lookUp(help *cobra.Command, words string) error {

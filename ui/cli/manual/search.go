@@ -112,7 +112,7 @@ func nameFit(name []string, question []word, rarity map[string]float64) float64 
 	for _, term := range name {
 		whole += rarity[term]
 	}
-	covered := map[string]bool{}
+	covered := map[string]bool{} // each term of the name serves one word of the question
 	for _, w := range question {
 		best := ""
 		for _, term := range name {

@@ -125,7 +125,8 @@ func impliedWords(question string) string {
 // vague are the stems that a question has whatever its subject is.
 const vague = " show see view display look find identifi tell know make take give put keep need one sure thing "
 
-// importance is low for a word such as "again" or "show", however rare it is in the manual.
+// importance is low for a word such as "again" or "show", however rare it is in the manual. The library's stop words
+// include "down", which says much here.
 func importance(term string) float64 {
 	if (english.IsStopWord(term) && term != "down") || strings.Contains(vague, " "+term+" ") {
 		return 0.5
