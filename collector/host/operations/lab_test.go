@@ -211,7 +211,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 	for i, word := range way.Prefix {
 		way.Prefix[i] = strings.ReplaceAll(word, "{host}", hosttest.Loopback)
 	}
-	way.Prefix = append(way.Prefix, "env", quote.Shell(local.Prefix[1]), "GALERATOP_NODE={host}")
+	way.Prefix = append(way.Prefix, "env", "GALERATOP_NODE={host}")
 	s := inspectNode(t, way, n)
 	g, err := n.Grastate()
 	if err != nil {
