@@ -21,8 +21,6 @@ type watcher struct {
 	t    *testing.T
 	last *model.Snapshot
 	stop func()
-
-	answers agreement.Watch
 }
 
 // credentials makes a driver configuration for an account whose password is its
@@ -71,7 +69,7 @@ func (w *watcher) next() *model.Snapshot {
 			break
 		}
 		w.last = s
-		if err := w.answers.Next(s); err != nil {
+		if err := agreement.Verdict(s); err != nil {
 			w.t.Error(err)
 		}
 	case <-time.After(30 * time.Second):

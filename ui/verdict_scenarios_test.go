@@ -32,9 +32,8 @@ func played(t *testing.T, options demo.Options, length time.Duration, see func(*
 			Seeds: sim.Addresses()[:1], Driver: sim.Driver, Resolve: demo.NoSuchHost, Balancers: sim.Balancers(),
 		})
 		go feed.Run(ctx)
-		var answers agree.Watch
 		for snap := range feed.Snapshots() {
-			if err := answers.Next(snap); err != nil {
+			if err := agree.Verdict(snap); err != nil {
 				t.Errorf("%s at %v: %v", options.Scenario, sim.Now(), err)
 			}
 			if ctx.Err() == nil {

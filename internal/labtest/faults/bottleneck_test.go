@@ -193,9 +193,8 @@ func coldSnapshots(t *testing.T, seeds []string, user string, hosts inventory.Ho
 	for end := time.Now().Add(collector.SettleLimit); !settling.Done(all[len(all)-1]) && time.Now().Before(end); {
 		all = append(all, <-col.Snapshots())
 	}
-	var answers agree.Watch
 	for _, s := range all {
-		if err := answers.Next(s); err != nil {
+		if err := agree.Verdict(s); err != nil {
 			t.Error(err)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/diagnosis/rule"
 	"github.com/galeratop/galeratop/model/threads"
 )
 
@@ -52,24 +51,10 @@ func treeOf(s *model.Snapshot, node string, thread uint64) *threads.Tree {
 	return nil
 }
 
-// Watch checks the verdicts of successive snapshots. The zero value is ready for use.
-type Watch struct{ differing int }
-
-// Next allows for the snapshots in which a finding is kept, although its rule no longer finds it.
-func (w *Watch) Next(s *model.Snapshot) error {
-	var err error
-	kept := 0
-	if len(s.Findings) > 0 {
-		lead := &s.Findings[0]
-		err, kept = Check(s, lead.Rule, lead), rule.ByID(lead.Rule).Clear-1
-	}
-	if err == nil {
-		w.differing = 0
+// Verdict checks the leading finding, unless it is only kept from an earlier snapshot.
+func Verdict(s *model.Snapshot) error {
+	if len(s.Findings) == 0 || s.Findings[0].Blame.Fading {
 		return nil
 	}
-	w.differing++
-	if w.differing <= kept {
-		return nil
-	}
-	return err
+	return Check(s, s.Findings[0].Rule, &s.Findings[0])
 }
