@@ -224,6 +224,12 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 	if db.Broken(err) {
 		return bytes, err
 	}
+	read.noteWritten(&status)
+	return bytes, nil
+}
+
+// noteWritten leaves unknown what a status that was cut short does not list.
+func (read *reading) noteWritten(status *innodb.Status) {
 	open := make(map[uint64]innodb.Transaction, len(status.Transactions))
 	for _, trx := range status.Transactions {
 		open[trx.Thread] = trx
@@ -240,7 +246,6 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 			t.inTransaction = model.Off
 		}
 	}
-	return bytes, nil
 }
 
 // readList notes the age of INNODB_TRX at a reading. If ours have paused for long enough, InnoDB makes the list anew,

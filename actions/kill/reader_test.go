@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/innodb"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/threads"
 )
@@ -31,6 +32,22 @@ func TestAStormInAutocommitSparesWhatMayBeInATransaction(t *testing.T) {
 		copyOf.sortBy(c.row, true)
 		if got := (&Survey{MostAutocommit: true}).sparesStatement(copyOf); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, reasonTexts[got], reasonTexts[c.want])
+		}
+	}
+}
+
+func TestAStatusThatIsCutShortProvesNothingOfWhatItLeavesOut(t *testing.T) {
+	for name, c := range map[string]struct {
+		status innodb.Status
+		want   model.Num
+	}{
+		"whole":     {innodb.Status{}, model.N(0)},
+		"cut short": {innodb.Status{Partial: true}, model.Num{}},
+		"listed":    {innodb.Status{Partial: true, Transactions: []innodb.Transaction{{Thread: 7, Modified: 2}}}, model.N(2)},
+	} {
+		read := &reading{threads: []thread{runs("id = 1")}}
+		if read.noteWritten(&c.status); read.threads[0].written != c.want {
+			t.Errorf("%s: it has changed %+v rows, want %+v", name, read.threads[0].written, c.want)
 		}
 	}
 }

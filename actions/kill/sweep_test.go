@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -356,6 +357,21 @@ func TestOneReadingDecidesOnEachVictimOfItsBatch(t *testing.T) {
 		again := &recheck{&reading{threads: []thread{c.now}}, []uint64{7, 8}, time.Now().Add(time.Hour)}
 		if hit, err := w.isStillHit(t.Context(), []*thread{&chosen}, again); hit != c.want || err != nil {
 			t.Errorf("%s: hit %v, error %v", name, hit, err)
+		}
+	}
+}
+
+// The sweeper has no session, so a KILL would panic.
+func TestAKillThatNamesNoQueryIDNeedsASecondReading(t *testing.T) {
+	for name, change := range map[string]func(*thread){
+		"of a connection":           func(t *thread) { t.ending = whileRunning },
+		"of a statement, as on PXC": func(t *thread) { t.ending, t.QueryID = byQuery, model.Num{} },
+	} {
+		chosen, out := with(runs("email = 'a'"), change), &pass{}
+		w := &sweeper{policy: &once{Survey: surveyed(Selector{Form: chosen.form}, chosen)}, stopped: new(atomic.Bool)}
+		movedOn := &recheck{&reading{threads: []thread{listed("Sleep", "")}}, []uint64{7}, time.Now().Add(time.Hour)}
+		if err := w.killOne(t.Context(), []*thread{&chosen}, movedOn, out); err != nil || out.sent != nil {
+			t.Errorf("%s: sent %q, error %v", name, out.sent, err)
 		}
 	}
 }

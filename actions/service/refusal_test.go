@@ -177,7 +177,7 @@ var hostRefusals = []struct {
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, "not-safe"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(2).Server.Value.Running = true }, "member-running: db2"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.readings[2].Err = errors.New("db3 cannot be reached") }, "member-unreachable: db3"},
-	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = 1009 }, "behind: db1 1007 db2 1009"},
+	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = 1008 }, "behind: db1 1007 db2 1008"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = -1 }, "position-unknown: db2 " + groupHistory + ":-1"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).Seqno = -1 }, "position-unknown: db1 " + groupHistory + ":-1"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.grastate(3).UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77" }, "other-history: db3 ffffffff"},
