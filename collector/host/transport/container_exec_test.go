@@ -71,3 +71,18 @@ func TestAReadingThatAContainerEndsUnderIsRepeatedInAHelper(t *testing.T) {
 		}
 	}
 }
+
+// A reading may have the server print its options. Another reading must not take that for a server on the data.
+func TestOnlyAHelperThatReadsIsNamedAsAReader(t *testing.T) {
+	way := Transport{Prefix: hosttest.DockerPrefix(t,
+		`case $1 in container) `+hosttest.Looping("exited")+`;; run) echo "$@";; *) exit 1;; esac`)}
+	stopped, err := InspectContainer(t.Context(), way, "db1")
+	hosttest.Must(t, err)
+	for _, onlyReads := range []bool{true, false} {
+		out, err := way.Run(t.Context(), "db1", Command{Argv: []string{"mariadbd"}, OnlyReads: onlyReads, Stopped: stopped})
+		hosttest.Must(t, err)
+		if strings.Contains(string(out.Stdout), "--name="+ReaderPrefix) != onlyReads {
+			t.Errorf("only reads: %v, and it runs %s", onlyReads, out.Stdout)
+		}
+	}
+}

@@ -172,6 +172,8 @@ func NoHelper(c *container.Container) string {
 // ReaderPrefix names helpers that only read; any other may run a server.
 const ReaderPrefix = "galeratop-read-"
 
+func readerName() string { return "--name=" + ReaderPrefix + rand.Text()[:12] }
+
 // readerLifetime, in seconds, ends one that never sees the end of its input, as when the runtime's client is killed.
 const readerLifetime = "60"
 
@@ -180,6 +182,9 @@ func (e *Engine) runInHelper(ctx context.Context, c *container.Container, comman
 	var options []string
 	if command.Volume != "" {
 		options = append(options, "--volume="+command.Volume)
+	}
+	if command.OnlyReads {
+		options = append(options, readerName())
 	}
 	if command.OnlyReads && c.HostNetwork {
 		options = append(options, hostNetwork)
@@ -277,7 +282,7 @@ func (v *visit) open(ctx context.Context, w Transport, name string) error {
 			return err
 		}
 		if c.Status != container.Running && NoHelper(c) == "" {
-			helper := e.helper(c, "--interactive", "--name="+ReaderPrefix+rand.Text()[:12])
+			helper := e.helper(c, "--interactive", readerName())
 			way, at = e.way, e.at
 			shell = Command{Argv: append(helper, "timeout", "-s", "KILL", readerLifetime, "sh"), runtime: true}
 		}
