@@ -169,7 +169,8 @@ func freshMySQLPair(t *testing.T) (source, replica *cluster.Node) {
 func clusterPair(t *testing.T) (source, replica *cluster.Node) {
 	t.Helper()
 	ctx := timeoutContext(t, 5*time.Minute)
-	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithLifetime(2*time.Hour),
+	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"),
+		cluster.WithOption("log_slave_updates", "ON"), cluster.WithLifetime(2*time.Hour),
 		cluster.WithTimeouts(cluster.Short))
 	source, err := c.Plain(ctx)
 	must(t, err)

@@ -109,7 +109,7 @@ func mysqlFollows(t *testing.T, p *mysqlPair) {
 	ctx := timeoutContext(t, time.Minute)
 	must(t, p.replica.FollowMySQL(ctx, p.source))
 	must(t, p.source.Exec(ctx, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, v INT)", "INSERT INTO shop.t VALUES (1, 1), (2, 1), (3, 1)"))
-	p.replica.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 3)
+	p.replica.AwaitCount(ctx, t, "SELECT COUNT(*) FROM shop.t", 3)
 	w := watch(t, Options{Seeds: []string{p.replica.Address}, Driver: credentials("mon")})
 	w.within(8, "the source, found from its replica", func(s *model.Snapshot) bool {
 		return healthy(s) && len(s.Nodes) == 2 && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")

@@ -133,12 +133,12 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 	}{
 		{"a duplicate key", "it already has a row with that key", model.LevelCritical, func() {
 			must(t, c.Node(3).Exec(ctx, "INSERT INTO moved.t VALUES (1, 1)"))
-			c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id = 1", 1)
+			c.Node(2).AwaitCount(ctx, t, "SELECT COUNT(*) FROM moved.t WHERE id = 1", 1)
 			must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (1, 2)"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "DELETE FROM moved.t WHERE id = 1", "START SLAVE")) }},
 		{"a missing row", "it lacks a row that was changed", model.LevelCritical, func() {
 			must(t, c.Node(3).Exec(ctx, "DELETE FROM moved.t WHERE id = 1"))
-			c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id = 1", 0)
+			c.Node(2).AwaitCount(ctx, t, "SELECT COUNT(*) FROM moved.t WHERE id = 1", 0)
 			must(t, source.Exec(ctx, "UPDATE moved.t SET v = 3 WHERE id = 1"))
 		}, func() { must(t, c.Node(2).Exec(ctx, "INSERT INTO moved.t VALUES (1, 2)", "START SLAVE")) }},
 		{"a conflict with another member", "applies nothing", model.LevelWarning, func() { abortApplier(ctx, t, c, source) }, func() { must(t, c.Node(2).Exec(ctx, "START SLAVE")) }},
@@ -168,14 +168,14 @@ func linkInto(t *testing.T, c *cluster.Cluster) {
 // loses and stops without an error.
 func abortApplier(ctx context.Context, t *testing.T, c *cluster.Cluster, source *cluster.Node) {
 	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (7, 0), (8, 0)"))
-	c.Node(3).AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)", 2)
+	c.Node(3).AwaitCount(ctx, t, "SELECT COUNT(*) FROM moved.t WHERE id IN (7, 8)", 2)
 	holder, err := c.Node(2).DB().BeginTx(ctx, nil)
 	must(t, err)
 	defer func() { _ = holder.Rollback() }()
 	_, err = holder.ExecContext(ctx, "SELECT * FROM moved.t WHERE id = 8 FOR UPDATE")
 	must(t, err)
 	must(t, source.Exec(ctx, "UPDATE moved.t SET v = v + 1 WHERE id IN (7, 8) ORDER BY id"))
-	c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'", 1)
+	c.Node(2).AwaitCount(ctx, t, "SELECT COUNT(*) FROM information_schema.INNODB_TRX WHERE trx_state = 'LOCK WAIT'", 1)
 	must(t, c.Node(3).Exec(ctx, "UPDATE moved.t SET v = 100 WHERE id = 7"))
-	c.Node(2).AwaitCount(t, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Slave_SQL'", 0)
+	c.Node(2).AwaitCount(ctx, t, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Slave_SQL'", 0)
 }

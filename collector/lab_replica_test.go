@@ -34,8 +34,8 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	host, port, _ := strings.Cut(source.Address, ":")
 	must(t, replica.Exec(ctx, fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%s, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1", host, port), "START SLAVE"))
 	must(t, source.Exec(ctx, "CREATE DATABASE moved", "CREATE TABLE moved.t (id INT PRIMARY KEY, v INT)", "INSERT INTO moved.t VALUES (1, 1)"))
-	replica.AwaitCount(t, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'moved'", 1)
-	replica.AwaitCount(t, "SELECT COUNT(*) FROM moved.t", 1)
+	replica.AwaitCount(ctx, t, "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'moved'", 1)
+	replica.AwaitCount(ctx, t, "SELECT COUNT(*) FROM moved.t", 1)
 
 	options := Options{Seeds: []string{source.Address, replica.Address}, Driver: credentials("mon")}
 	w := watch(t, options)
@@ -64,7 +64,7 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 			}))
 		})
 		must(t, replica.Exec(ctx, "SET STATEMENT sql_log_bin = 0 FOR DELETE FROM moved.t WHERE id = "+id, "START SLAVE"))
-		replica.AwaitCount(t, "SELECT COUNT(*) FROM moved.t WHERE id = "+id, 1)
+		replica.AwaitCount(ctx, t, "SELECT COUNT(*) FROM moved.t WHERE id = "+id, 1)
 	}
 
 	must(t, replica.Exec(ctx, "INSERT INTO moved.t VALUES (100, 1)"))

@@ -23,7 +23,8 @@ func TestWriteStopsOnARealCluster(t *testing.T) {
 	tier.Nightly(t, tier.Heavy)
 	t.Parallel()
 	disk := smallDisk(t)
-	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "log_bin", filepath.Join(disk, "binlog")), cluster.WithOption("log_slave_updates", "ON"),
+	c := cluster.Start(t, 3, cluster.WithNodeOption("db3", "log_bin", filepath.Join(disk, "binlog")),
+		cluster.WithOption("log_slave_updates", "ON"),
 		cluster.WithTimeouts(cluster.Short))
 	ctx := timeoutContext(t, 5*time.Minute)
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS big", "CREATE USER migrator@'%' IDENTIFIED BY 'm'", "GRANT ALL ON *.* TO migrator@'%'"))

@@ -155,7 +155,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 // TestRealServersAreRestartedOneAfterTheOtherKeyByKey restarts three real servers
 // under load: each rejoins by IST, and writes never fail for want of a quorum.
 func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
-	tier.Nightly(t)
+	tier.Nightly(t, tier.Heavy)
 	t.Parallel()
 	c := lab.Start(t, 3)
 	load, err := c.Load(t.Context(), lab.LoadOptions{Threads: 3, Items: 1000, Pause: 20 * time.Millisecond})
@@ -175,7 +175,7 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 	for s.confirm().awaitGone(wanted); strings.Contains(s.text(), "the last sample is"); s.confirm().awaitGone(wanted) {
 		s.t.Log("the view was too old")
 	}
-	s.showsWithin(2*time.Minute, "3 of 3 done", "all nodes have been restarted")
+	s.showsWithin(2*time.Minute, "2 of 3 done").showsWithin(2*time.Minute, "3 of 3 done", "all nodes have been restarted")
 	t.Log(s.text())
 	for _, n := range c.Nodes() {
 		if got := n.Transfer(); got != "IST" || n.PID() == pids[n.Name] {

@@ -135,8 +135,8 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 		do(n, fmt.Sprintf("CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%s, MASTER_USER='lab', MASTER_PASSWORD='lab', MASTER_USE_GTID=slave_pos, MASTER_CONNECT_RETRY=1", host, port), "START SLAVE")
 	}
 	do(source, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY)", "INSERT INTO shop.t VALUES (1), (2), (3)")
-	heir.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 3)
-	replica.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 3)
+	heir.AwaitCount(ctx, t, "SELECT COUNT(*) FROM shop.t", 3)
+	replica.AwaitCount(ctx, t, "SELECT COUNT(*) FROM shop.t", 3)
 	source.Crash()
 	x := actiontest.OpenConsole(t, []string{heir.Address, replica.Address}, actiontest.LabUser("lab"), actions.Session{})
 	for {
@@ -152,5 +152,5 @@ func TestAReplicaGoesOnAtAnotherWhenItsSourceDies(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	do(heir, "INSERT INTO shop.t VALUES (4)")
-	replica.AwaitCount(t, "SELECT COUNT(*) FROM shop.t", 4)
+	replica.AwaitCount(ctx, t, "SELECT COUNT(*) FROM shop.t", 4)
 }

@@ -69,7 +69,7 @@ func TestPlantedDifferencesAreFoundUnderLoadAndNothingElse(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The view is created last.
-	replica.AwaitCount(t, "SELECT COUNT(*) >= 6 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'data'", 1)
+	replica.AwaitCount(ctx, t, "SELECT COUNT(*) >= 6 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'data'", 1)
 	if err := errors.Join(c.Node(3).Exec(ctx, planted...), replica.Exec(ctx, "DELETE FROM data.same LIMIT 1")); err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,8 @@ const regrouped = 14 * time.Second
 
 func startCutLab(t *testing.T, size int, options ...cluster.Option) *cutLab {
 	tier.RequireRoot(t)
-	return &cutLab{T: t, c: cluster.Start(t, size, append(options, cluster.WithTimeouts(cluster.Short))...), cuts: map[[2]string]bool{}}
+	return &cutLab{T: t, c: cluster.Start(t, size, append(options,
+		cluster.WithTimeouts(cluster.Short))...), cuts: map[[2]string]bool{}}
 }
 
 func (l *cutLab) drop(from, to *cluster.Node) {

@@ -72,7 +72,8 @@ func advisedBy(t *testing.T, c *cluster.Cluster, rule string) (*cluster.Node, st
 // printedLab has the provider plugin where the release does.
 func printedLab(t *testing.T, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
-	c := cluster.Start(t, 3, append(options, cluster.WithOption("loose_plugin_wsrep_provider", "ON"), cluster.WithTimeouts(cluster.Short))...)
+	c := cluster.Start(t, 3, append(options, cluster.WithOption("loose_plugin_wsrep_provider", "ON"),
+		cluster.WithTimeouts(cluster.Short))...)
 	labtest.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	labtest.Checksums(t, c, "acks.writes")

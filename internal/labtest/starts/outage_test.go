@@ -46,7 +46,8 @@ type stage struct {
 func runStages(t *testing.T, stages []stage, options ...cluster.Option) {
 	t.Helper()
 	t.Parallel()
-	c := cluster.Start(t, 2, append(options, cluster.WithProvider("pc.wait_prim_timeout=PT3S"), cluster.WithTimeouts(cluster.Short))...)
+	c := cluster.Start(t, 2, append(options, cluster.WithProvider("pc.wait_prim_timeout=PT3S"),
+		cluster.WithTimeouts(cluster.Short))...)
 	lab := outageLab{t, c, c.Node(1), c.Node(2), &joinerLogs{}}
 	lab.donor.SetOption("wsrep_provider_options", "pc.weight=5")
 	labtest.Exec(t, lab.donor, "SET GLOBAL wsrep_provider_options='pc.weight=5'", "CREATE DATABASE d",

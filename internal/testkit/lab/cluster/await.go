@@ -1,19 +1,20 @@
 package cluster
 
 import (
+	"context"
 	"slices"
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit"
 )
 
-// AwaitCount waits until a query answers with a number, as on a replica that catches up. Its table may not be there yet.
-func (n *Node) AwaitCount(tb testing.TB, query string, want int) {
+// AwaitCount waits until a query answers with a number. On a replica, its table may not be there yet.
+func (n *Node) AwaitCount(ctx context.Context, tb testing.TB, query string, want int) {
 	tb.Helper()
 	var got int
 	var err error
 	if !testkit.Eventually(func() bool {
-		err = n.DB().QueryRowContext(tb.Context(), query).Scan(&got)
+		err = n.DB().QueryRowContext(ctx, query).Scan(&got)
 		return err == nil && got == want
 	}) {
 		tb.Fatalf("%s: %s: got %d, %v; want %d", n.Name, query, got, err, want)

@@ -69,8 +69,8 @@ func (c *Console) Shows(pattern string) {
 	}
 }
 
-// Press types each text after the time for which a prompt ignores keys. That began before the prompt was drawn, so a key
-// after Shows always counts.
+// Press types each text after the time for which a prompt ignores keys. That began before the prompt was drawn, so
+// a key after Shows always counts.
 func (c *Console) Press(texts ...string) {
 	c.tb.Helper()
 	for _, text := range texts {

@@ -3,7 +3,7 @@
 // Command run runs tests on real programs, from the root of the checkout. Many cannot share a process, so each gets its
 // own. It retries none, and fails if one fails or skips.
 //
-//	go run ./internal/testkit/tier/run [-list] [-j N] [-race] [-exec COMMAND] TIER|TRAIT|./DIRECTORY|NAME... [TEST FLAG...]
+//	go run ./internal/testkit/tier/run [OPTION...] TIER|TRAIT|./DIRECTORY|NAME... [TEST FLAG...]
 package main
 
 import (
