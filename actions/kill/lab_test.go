@@ -169,6 +169,7 @@ func bigRollback(t *testing.T, c *cluster.Cluster) {
 		"INSERT INTO killing.big SELECT seq, REPEAT('x', 100) FROM killing.seq_1_to_60000",
 	))
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
+	console.Options.VerifyTimeout = 5 * time.Minute // how long the server takes is no fact of ours
 	client := actiontest.LabClient(t, c.Node(1), "killing")
 	id := idOf(t, client)
 	_, err := client.ExecContext(t.Context(), "BEGIN")
